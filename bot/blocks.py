@@ -20,7 +20,7 @@ from bot.i18n import Bold, Code, LazyText, Text
 class PageArea(StrEnum):
     """The area of a web page that receives a heading and the blocks up to the next heading or divider."""
 
-    BESIDE = "beside"
+    SIDEBAR = "beside"
     VOTE = "vote"
     """A framed section, to which the top of the page links."""
     FORM = "form"
@@ -47,7 +47,7 @@ class Footnote:
     """One line of small print."""
 
     text: LazyText
-    id: str = ""
+    short_id: str = ""
     """The short id of the entity shown. It comes last, except in the console, where people need to type it."""
     tone: Tone | None = None
     """The tone of a message that has no `StatusLine`, such as an open poll."""
@@ -58,32 +58,32 @@ class Tone(StrEnum):
 
     OPEN = "open"
     """Still open, such as a poll that accepts votes."""
-    DONE = "done"
+    SUCCESS = "done"
     """Passed, done or resolved."""
-    NOT = "not"
+    FAILURE = "not"
     """Rejected or set aside."""
-    CARE = "care"
+    WARNING = "care"
     """In need of attention: overdue, an open objection, or an outcome to be determined."""
-    OVER = "over"
+    NEUTRAL = "over"
     """Cancelled, or ended without a result."""
 
     @property
-    def mark(self) -> str:
+    def symbol(self) -> str:
         """The character that replaces the colour in plain text, or "" if there is none."""
-        return _LOOKS[self][0]
+        return _TONE_STYLES[self][0]
 
     @property
-    def colour(self) -> int:
+    def color(self) -> int:
         """The colour as 0xRRGGBB. People who are colour-blind can tell all five apart."""
-        return _LOOKS[self][1]
+        return _TONE_STYLES[self][1]
 
 
-_LOOKS: Final[Mapping[Tone, tuple[str, int]]] = {
+_TONE_STYLES: Final[Mapping[Tone, tuple[str, int]]] = {
     Tone.OPEN: ("", 0x0072B2),
-    Tone.DONE: ("✓", 0x009E73),
-    Tone.NOT: ("✗", 0xD55E00),
-    Tone.CARE: ("!", 0xE69F00),
-    Tone.OVER: ("", 0x80848E),
+    Tone.SUCCESS: ("✓", 0x009E73),
+    Tone.FAILURE: ("✗", 0xD55E00),
+    Tone.WARNING: ("!", 0xE69F00),
+    Tone.NEUTRAL: ("", 0x80848E),
 }
 
 
@@ -91,7 +91,7 @@ _LOOKS: Final[Mapping[Tone, tuple[str, int]]] = {
 class StatusLine:
     """A status: a bold label with its punctuation, followed by text, as in "**Passed.** 7 yes"."""
 
-    word: LazyText | None
+    label: LazyText | None
     """None if the text says everything: "Closes tomorrow." """
     text: LazyText
     tone: Tone | None = None
@@ -100,14 +100,14 @@ class StatusLine:
     @property
     def line(self) -> Text:
         """The label and the text as one line."""
-        if self.word is None:
+        if self.label is None:
             return Text("{text}", text=self.text)
-        return Text("{word} {text}", word=Bold(self.word), text=self.text)
+        return Text("{word} {text}", word=Bold(self.label), text=self.text)
 
     @property
-    def marked(self) -> Text:
+    def line_with_symbol(self) -> Text:
         """The line preceded by the tone's symbol, for output without colour: "✓ Passed. 7 yes"."""
-        symbol = self.tone.mark if self.tone else ""
+        symbol = self.tone.symbol if self.tone else ""
         return Text("{mark} {line}", mark=symbol, line=self.line) if symbol else self.line
 
 
@@ -122,13 +122,13 @@ class FieldList:
 class Breakdown:
     """Counts by row and category, such as the votes of each stakeholder group."""
 
-    parts: tuple[LazyText, ...]
+    categories: tuple[LazyText, ...]
     """The categories, such as "yes" and "no". If there is only one, the preceding block says what is counted."""
     rows: tuple[tuple[LazyText, tuple[int, ...]], ...]
     """For each row, a label such as "Government" and one count per category."""
-    seats: tuple[int, ...] = ()
+    eligible: tuple[int, ...] = ()
     """For each row, the highest possible total. Web pages show the shortfall."""
-    neutral: int = 0
+    neutral_count: int = 0
     """The number of trailing categories that count neither for nor against, such as abstentions."""
 
 
@@ -136,9 +136,9 @@ class Breakdown:
 class Table:
     """A table with one header row."""
 
-    head: tuple[LazyText, ...]
+    header: tuple[LazyText, ...]
     rows: tuple[tuple[LazyText, ...], ...]
-    folds: bool = False
+    is_stackable: bool = False
     """Whether the cells hold sentences, and are therefore stacked vertically on a narrow page."""
 
 
@@ -147,8 +147,8 @@ class Quote:
     """Text that a person wrote, quoted verbatim."""
 
     text: LazyText
-    by: LazyText | None = None
-    copied: bool = False
+    author: LazyText | None = None
+    is_copyable: bool = False
     """Whether readers will want to copy it. It is then shown in a text field or a code block."""
 
 
@@ -157,7 +157,7 @@ class Divider:
     """A horizontal line between blocks."""
 
 
-LINK = "link"
+LINK_PATH = "link"
 """The path of a button that links to a message instead of running a command."""
 
 
@@ -181,13 +181,13 @@ class Button:
     path: str
     values: tuple[tuple[str, str], ...] = ()
     style: ButtonStyle = ButtonStyle.PLAIN
-    about: LazyText | None = None
+    subject: LazyText | None = None
     """What the button refers to, for screen readers: "Yes: Send the draft?"."""
 
     @property
-    def to(self) -> MessageRef | None:
+    def link_target(self) -> MessageRef | None:
         """The message that the button links to, or None if it runs a command."""
-        return MessageRef.parse(self.values[0][1]) if self.path == LINK else None
+        return MessageRef.parse(self.values[0][1]) if self.path == LINK_PATH else None
 
 
 def make_button(label: LazyText, path: str, group_id: int, **values: str) -> Button:
@@ -199,9 +199,9 @@ def make_button(label: LazyText, path: str, group_id: int, **values: str) -> But
     return Button(label, path, (("group", str(group_id)), *values.items()))
 
 
-def link(label: LazyText, to: MessageRef) -> Button:
+def make_link_button(label: LazyText, target: MessageRef) -> Button:
     """Make a button that links to a message on the same platform."""
-    return Button(label, LINK, (("to", str(to)),))
+    return Button(label, LINK_PATH, (("to", str(target)),))
 
 
 @frozen
@@ -223,29 +223,29 @@ class Expandable:
 class ListItem:
     """An entity in a list. On a web page its title links to the entity's page; in a chat it is one line."""
 
-    id: str
+    short_id: str
     title: LazyText
     text: LazyText
     """Its status or other details."""
-    at: datetime
+    created_at: datetime
     """When it was proposed, decided or assigned."""
-    ended: datetime | None = None
+    ended_at: datetime | None = None
     """When it ended, which feeds report as well."""
     buttons: tuple[Button, ...] = ()
     """Actions that the reader can take. A button with `ButtonStyle.PRIMARY` links to the entity's page."""
-    kind: LazyText | None = None
+    type_label: LazyText | None = None
     """Its type as a citation names it: "Decision"."""
-    on: datetime | None = None
+    display_date: datetime | None = None
     """The date for lists and citations if it differs from `created_at`, such as the day of a meeting."""
-    address: str = ""
+    group_address: str = ""
     """The web address of its group, in a list that spans several groups."""
-    shown_by: Button | None = None
+    show_button: Button | None = None
     """The target of its title if it has no short id."""
 
     @property
     def line(self) -> Text:
         """The short id, the title and the text as one line."""
-        return Text("{id} {title} {text}", id=Code(self.id), title=self.title, text=self.text)
+        return Text("{id} {title} {text}", id=Code(self.short_id), title=self.title, text=self.text)
 
 
 @frozen
@@ -254,7 +254,7 @@ class SelectOption:
 
     label: LazyText
     value: str
-    about: LazyText | None = None
+    description: LazyText | None = None
     """Shown beside the label where there is room. The message must also state it elsewhere."""
 
 
@@ -271,7 +271,7 @@ class Select:
     values: tuple[tuple[str, str], ...]
     param: str
     options: tuple[SelectOption, ...]
-    most: int = 1
+    max_selected: int = 1
     selected: str = ""
     """The value of the option that the message shows.
 
@@ -280,11 +280,11 @@ class Select:
     """
 
     @property
-    def asking(self) -> Button:
+    def form_button(self) -> Button:
         """A button that opens the command's form, for platforms without select menus."""
         return Button(self.label, self.path, self.values)
 
-    def picking(self, option: SelectOption) -> Button:
+    def make_option_button(self, option: SelectOption) -> Button:
         """Make the button that has the same effect as picking an option."""
         return Button(option.label, self.path, (*self.values, (self.param, option.value)))
 
@@ -302,21 +302,21 @@ def make_select(
     return Select(label, path, payload, param, tuple(SelectOption(*option) for option in options))
 
 
-Written = Heading | Paragraph | Footnote | StatusLine | FieldList | Breakdown | Table | Quote | Divider
+StaticBlock = Heading | Paragraph | Footnote | StatusLine | FieldList | Breakdown | Table | Quote | Divider
 """A block without controls."""
-InChat = Written | ButtonRow | Select
+ChatBlock = StaticBlock | ButtonRow | Select
 """A block that chats and terminals can show as it is."""
-Block = InChat | Expandable | ListItem
+Block = ChatBlock | Expandable | ListItem
 """Any part of a message."""
 
 
-def to_chat_blocks(blocks: Iterable[Block]) -> list[InChat]:
+def to_chat_blocks(blocks: Iterable[Block]) -> list[ChatBlock]:
     """Convert blocks for a chat or a terminal.
 
     A `ListItem` becomes a paragraph and a row of buttons. An `Expandable` is reduced to its button, which
     joins the preceding row.
     """
-    converted: list[InChat] = []
+    converted: list[ChatBlock] = []
     row: tuple[Button, ...] = ()
     for block in blocks:
         if isinstance(block, Expandable):
@@ -332,22 +332,22 @@ def to_chat_blocks(blocks: Iterable[Block]) -> list[InChat]:
     return converted
 
 
-def tone_of(blocks: Iterable[Block]) -> Tone | None:
+def find_tone(blocks: Iterable[Block]) -> Tone | None:
     """Return the tone of a message, or None if its blocks have no tone or several different ones."""
     tones = {block.tone for block in blocks if isinstance(block, StatusLine | Footnote) and block.tone}
     return tones.pop() if len(tones) == 1 else None
 
 
-def disambiguate_labels(labels: Sequence[LazyText], write: Callable[[LazyText], str]) -> list[str]:
+def disambiguate_labels(labels: Sequence[LazyText], format_label: Callable[[LazyText], str]) -> list[str]:
     """Format labels that appear together, and number those that would look the same.
 
     Args:
         labels: The labels, in display order.
         format_label: Converts a label to one line, truncated to the platform's limit.
     """
-    lines = [write(label) for label in labels]
+    lines = [format_label(label) for label in labels]
     counts = Counter(lines)
     return [
-        write(Text("{number}. {label}", number=number, label=label)) if counts[line] > 1 else line
+        format_label(Text("{number}. {label}", number=number, label=label)) if counts[line] > 1 else line
         for number, (label, line) in enumerate(zip(labels, lines, strict=True), 1)
     ]

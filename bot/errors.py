@@ -26,7 +26,7 @@ class ErrorCode(StrEnum):
     UNKNOWN_COMMAND = "unknown_command"
     INCOMPLETE = "incomplete"
     BUSY = "busy"
-    FAULT = "fault"
+    INTERNAL_ERROR = "fault"
 
 
 @frozen
@@ -36,9 +36,9 @@ class FieldError:
     field: str
     """The name of the parameter, or "" if the error concerns the whole line."""
     text: LazyText
-    answers: tuple[tuple[LazyText, str], ...] = ()
+    suggestions: tuple[tuple[LazyText, str], ...] = ()
     """Possible corrections, as `(button label, value)`. For the whole line, the button runs it as understood."""
-    edits: bool = False
+    offers_edit: bool = False
     """Whether an **Edit** button accompanies the suggestions, because other values are possible too."""
 
 
@@ -55,14 +55,14 @@ class CommandError(Exception):
     def __init__(
         self,
         text: LazyText,
-        why: ErrorCode = ErrorCode.CONFLICT,
-        faults: tuple[FieldError, ...] = (),
+        code: ErrorCode = ErrorCode.CONFLICT,
+        field_errors: tuple[FieldError, ...] = (),
         buttons: tuple[Button, ...] = (),
     ) -> None:
         super().__init__(text)
         self.text = text
-        self.why = why
-        self.faults = faults
+        self.code = code
+        self.field_errors = field_errors
         self.buttons = buttons
 
 
@@ -88,12 +88,12 @@ class MembershipRequiredError(CommandError):
         *buttons: Button,
         until: datetime | None = None,
         is_secret: bool = False,
-        carries: tuple[tuple[str, str], ...] = (),
+        hidden_values: tuple[tuple[str, str], ...] = (),
     ) -> None:
         super().__init__(text, ErrorCode.NOT_ALLOWED, buttons=buttons)
         self.until = until
         self.is_secret = is_secret
-        self.carries = carries
+        self.hidden_values = hidden_values
 
 
 def not_found(text: LazyText, *buttons: Button) -> CommandError:
@@ -102,23 +102,23 @@ def not_found(text: LazyText, *buttons: Button) -> CommandError:
 
 
 def invalid_argument(
-    field: str, text: LazyText, *answers: tuple[LazyText, str], edits: bool = False
+    field: str, text: LazyText, *suggestions: tuple[LazyText, str], offers_edit: bool = False
 ) -> CommandError:
     """Make the error for an argument that is malformed or out of range. The parameters are those of `FieldError`."""
-    return CommandError(text, ErrorCode.MALFORMED, (FieldError(field, text, answers, edits),))
+    return CommandError(text, ErrorCode.MALFORMED, (FieldError(field, text, suggestions, offers_edit),))
 
 
-def past_date_error(field: str, at: datetime) -> CommandError:
+def past_date_error(field: str, value: datetime) -> CommandError:
     """Make the error for a date that must be in the future, but has passed."""
-    return invalid_argument(field, Text("{at} has passed. Choose a later time.", at=ShortDateTime(at)))
+    return invalid_argument(field, Text("{at} has passed. Choose a later time.", at=ShortDateTime(value)))
 
 
-def no_such_day(typed: str) -> Text:
+def format_invalid_day(text: str) -> Text:
     """Return the message for a date that does not exist, such as 30 February."""
-    return Text("There is no “{day}” in the calendar. Choose another day.", day=typed)
+    return Text("There is no “{day}” in the calendar. Choose another day.", day=text)
 
 
-_NOTHING: Final[Mapping[str, str]] = MappingProxyType({})
+_NO_ARGUMENTS: Final[Mapping[str, str]] = MappingProxyType({})
 
 
 class FormRequired(Exception):
@@ -131,11 +131,11 @@ class FormRequired(Exception):
     """
 
     def __init__(
-        self, path: str, given: Mapping[str, str] = _NOTHING, errors: tuple[FieldError, ...] = ()
+        self, path: str, arguments: Mapping[str, str] = _NO_ARGUMENTS, errors: tuple[FieldError, ...] = ()
     ) -> None:
         super().__init__(path)
         self.path = path
-        self.given = given
+        self.arguments = arguments
         self.errors = errors
 
 
@@ -146,12 +146,12 @@ class NothingChanged(Exception):
         *lines: A description of the current state, shown after "Nothing was changed."
     """
 
-    def __init__(self, *words: LazyText) -> None:
+    def __init__(self, *lines: LazyText) -> None:
         super().__init__()
-        self.words = (Text("Nothing was changed."), *words)
+        self.lines = (Text("Nothing was changed."), *lines)
 
 
-def require_change(old: object, new: object, *as_it_is: LazyText) -> None:
+def require_change(old: object, new: object, *current_state: LazyText) -> None:
     """Check that an edit changes something. Every edit calls this before it writes.
 
     An edit without effect therefore notifies nobody, adds no audit entry, and leaves **Undo** with the
@@ -161,7 +161,7 @@ def require_change(old: object, new: object, *as_it_is: LazyText) -> None:
         NothingChanged: `old` equals `new`. The reply includes `current_state`.
     """
     if old == new:
-        raise NothingChanged(*as_it_is)
+        raise NothingChanged(*current_state)
 
 
 class ParseError(ValueError):
@@ -172,9 +172,9 @@ class ParseError(ValueError):
         *suggestions: Possible corrections, as in `FieldError`.
     """
 
-    def __init__(self, text: LazyText, *answers: tuple[LazyText, str]) -> None:
+    def __init__(self, text: LazyText, *suggestions: tuple[LazyText, str]) -> None:
         super().__init__(text)
-        self.text, self.answers = text, answers
+        self.text, self.suggestions = text, suggestions
 
 
 class DeliveryOutcome(StrEnum):
@@ -187,7 +187,7 @@ class DeliveryOutcome(StrEnum):
 class DeliveryFailure(StrEnum):
     """A known reason why a message cannot be delivered. It is explained to those who can fix it."""
 
-    SHUT_OUT = "shut out"
+    NO_ACCESS = "shut out"
     """The bot may not write in the channel."""
     LOCKED = "locked"
     """Writing in the channel or thread is restricted to a few people."""
@@ -199,29 +199,29 @@ class DeliveryFailure(StrEnum):
     """The channel is a forum, which accepts threads but no messages."""
     DELETED = "deleted"
     """The message was posted, and someone deleted it."""
-    CLOSED = "closed"
+    RECIPIENT_REFUSED = "closed"
     """The recipient does not accept private messages from the bot."""
     NO_SHARED_SERVER = "no shared server"
     """The bot shares no server with the recipient. The bot may have been removed, so this is not a refusal."""
-    DOUBTFUL = "doubtful"
+    UNCERTAIN = "doubtful"
     """The message may have arrived, and must not be sent twice."""
     BLOCKED = "blocked"
     """A content filter, such as Discord's AutoMod, rejected the text."""
-    UNFIT = "unfit"
+    INVALID_MESSAGE = "unfit"
     """The platform rejected the message as invalid, which indicates a bug."""
 
 
-HELD: Final = (DeliveryFailure.SHUT_OUT, DeliveryFailure.LOCKED, DeliveryFailure.ARCHIVED)
+RECOVERABLE_FAILURES: Final = (DeliveryFailure.NO_ACCESS, DeliveryFailure.LOCKED, DeliveryFailure.ARCHIVED)
 """Failures that end when someone reopens the channel. Its messages are held and retried periodically."""
 
 
-def split_trouble(trouble: str) -> tuple[DeliveryFailure | None, str]:
+def parse_failure_reason(text: str) -> tuple[DeliveryFailure | None, str]:
     """Split a `GatewayError.failure_reason` into the known failure, if any, and the platform's own message."""
-    prefix, _, detail = trouble.partition(": ")
+    prefix, _, detail = text.partition(": ")
     try:
         return DeliveryFailure(prefix), detail
     except ValueError:
-        return None, trouble
+        return None, text
 
 
 class GatewayError(Exception):
@@ -241,24 +241,24 @@ class GatewayError(Exception):
         self,
         message: str,
         *,
-        fate: DeliveryOutcome = DeliveryOutcome.NOT_SENT,
+        outcome: DeliveryOutcome = DeliveryOutcome.NOT_SENT,
         retry_after: float | None = None,
         permanent: bool = False,
-        hindrance: DeliveryFailure | None = None,
-        alone: bool = False,
-        away: bool = False,
+        failure: DeliveryFailure | None = None,
+        is_isolated: bool = False,
+        is_outage: bool = False,
     ) -> None:
         super().__init__(message)
-        self.away = away
-        self.hindrance = hindrance
-        self.alone = alone
-        self.fate = fate
+        self.is_outage = is_outage
+        self.failure = failure
+        self.is_isolated = is_isolated
+        self.outcome = outcome
         self.retry_after = retry_after
         self.permanent = permanent
 
     @property
-    def trouble(self) -> str:
+    def failure_reason(self) -> str:
         """The text stored with a dead letter: the known failure, the platform's message, or both."""
-        if self.hindrance in (DeliveryFailure.BLOCKED, DeliveryFailure.UNFIT):
-            return f"{self.hindrance}: {self}"
-        return self.hindrance or str(self)
+        if self.failure in (DeliveryFailure.BLOCKED, DeliveryFailure.INVALID_MESSAGE):
+            return f"{self.failure}: {self}"
+        return self.failure or str(self)

@@ -30,31 +30,31 @@ from pydantic_settings import (
 
 from bot.models.webhooks import Networks
 
-DATABASE = "sqlite:///convenor.db"
+DEFAULT_DATABASE_URL = "sqlite:///convenor.db"
 ENV_FILE = ".env"
 TOML_FILE = "convenor.toml"
-_ALIKE = 0.93
+_TYPO_SIMILARITY = 0.93
 """How closely an unknown variable must resemble a setting to be reported as a typo, from 0 to 1 (difflib)."""
 
 
-class BadSettings(Exception):
+class InvalidSettingsError(Exception):
     """The error for invalid settings. `errors` has one message for the operator per problem."""
 
-    def __init__(self, faults: list[str]) -> None:
-        super().__init__("\n".join(faults))
-        self.faults = faults
+    def __init__(self, errors: list[str]) -> None:
+        super().__init__("\n".join(errors))
+        self.errors = errors
 
 
 # Parsers for single values
 
 
-def database_url(written: object) -> str:
+def parse_database_url(value: object) -> str:
     """Validate the URL of an SQLite file or a PostgreSQL database.
 
     Raises:
         ValueError: It is any other URL, or names an in-memory database.
     """
-    url = _text(written)
+    url = _parse_line(value)
     if url.startswith("sqlite:///") and (file := url.removeprefix("sqlite:///").partition("?")[0]):
         if file == ":memory:":
             raise ValueError("a database in memory would be lost with the bot: write sqlite:///FILE")
@@ -64,53 +64,55 @@ def database_url(written: object) -> str:
     raise ValueError("write sqlite:///FILE or postgresql+psycopg://USER:PASSWORD@HOST/NAME")
 
 
-def _text(written: object) -> str:
-    if not isinstance(written, str) or not written.strip() or not written.isprintable():
+def _parse_line(value: object) -> str:
+    if not isinstance(value, str) or not value.strip() or not value.isprintable():
         raise ValueError("write one line of text, in quotes in convenor.toml")
-    return written.strip()
+    return value.strip()
 
 
-def _token(written: object) -> str:
-    if re.search(r"\s", text := _text(written)):
+def _parse_token(value: object) -> str:
+    if re.search(r"\s", text := _parse_line(value)):
         raise ValueError("a token has no blanks: copy it again, whole and alone")
     return text
 
 
-def _like(pattern: str, advice: str) -> Callable[[object], str]:
+def _make_pattern_parser(pattern: str, message: str) -> Callable[[object], str]:
     """Make a parser for text that matches a pattern. `message` is the error for anything else."""
 
     def parse(value: object) -> str:
-        if not re.fullmatch(pattern, text := _text(value)):
-            raise ValueError(advice)
+        if not re.fullmatch(pattern, text := _parse_line(value)):
+            raise ValueError(message)
         return text
 
     return parse
 
 
-def _of_platform(kind: str, other: str, page: str) -> Callable[[object], str]:
+def _make_token_parser(token_name: str, wrong_prefix: str, page: str) -> Callable[[object], str]:
     """Make a parser for a platform's token. It rejects `wrong_prefix`, which marks an easily confused token."""
 
     def parse(value: object) -> str:
-        text = _token(value)
+        text = _parse_token(value)
         if not text.isascii():
-            raise ValueError(f"the dots stand for your own token: copy {kind} from {page}")
-        if other and text.startswith(other):
-            raise ValueError(f"this begins with {other} and is another token: copy {kind} from {page}")
+            raise ValueError(f"the dots stand for your own token: copy {token_name} from {page}")
+        if wrong_prefix and text.startswith(wrong_prefix):
+            raise ValueError(
+                f"this begins with {wrong_prefix} and is another token: copy {token_name} from {page}"
+            )
         return text
 
     return parse
 
 
-def _port(written: object) -> int:
-    text = str(written).strip()
-    if isinstance(written, bool) or not re.fullmatch(r"[0-9]{1,5}", text) or not 0 < int(text) < 65536:
+def _parse_port(value: object) -> int:
+    text = str(value).strip()
+    if isinstance(value, bool) or not re.fullmatch(r"[0-9]{1,5}", text) or not 0 < int(text) < 65536:
         raise ValueError("write a whole number from 1 to 65535")
     return int(text)
 
 
-def _address(*schemes: str) -> Callable[[object], str]:
+def _make_url_parser(*schemes: str) -> Callable[[object], str]:
     def parse(value: object) -> str:
-        url = _token(value)
+        url = _parse_token(value)
         try:
             parts = urlsplit(url)
             is_valid = parts.scheme in schemes and bool(parts.hostname) and parts.port != 0
@@ -127,68 +129,68 @@ def _address(*schemes: str) -> Callable[[object], str]:
     return parse
 
 
-def _proxy(written: object) -> str:
+def _parse_proxy(value: object) -> str:
     try:
-        return str(ip_network(_text(written), strict=False)).removesuffix("/32").removesuffix("/128")
+        return str(ip_network(_parse_line(value), strict=False)).removesuffix("/32").removesuffix("/128")
     except ValueError:
         raise ValueError(
             "write the IP address from which the proxy asks us, as in 10.0.0.5, or its network, as in 172.16.0.0/12"
         ) from None
 
 
-def _networks(written: object) -> Networks:
+def _parse_networks(value: object) -> Networks:
     try:
-        return tuple(ip_network(network, strict=False) for network in re.split(r"[\s,]+", _text(written)))
+        return tuple(ip_network(network, strict=False) for network in re.split(r"[\s,]+", _parse_line(value)))
     except ValueError:
         raise ValueError("write IP addresses or networks, with commas: 10.0.0.5, 192.168.0.0/16") from None
 
 
-def _long_time(written: object) -> timedelta:
+def _parse_retention_period(value: object) -> timedelta:
     """Parse a period such as "18 months". Months and years have their longest calendar length."""
-    match = re.fullmatch(r"([0-9]{1,4}) ?(day|month|year)s?", _text(written).lower())
+    match = re.fullmatch(r"([0-9]{1,4}) ?(day|month|year)s?", _parse_line(value).lower())
     days = int(match[1]) * {"day": 1, "month": 31, "year": 366}[match[2]] if match else 0
     if not 30 <= days <= 36_600:
         raise ValueError("write a time from 30 days to 100 years, as in 2 years or 18 months")
     return timedelta(days=days)
 
 
-_WEB = _address("http", "https")
-_READ: Mapping[str, Callable[[object], object]] = {
-    "database_url": database_url,
-    "web_port": _port,
-    "web_url": _WEB,
-    "alert_url": _WEB,
-    "secret_key": _like(
+_parse_web_url = _make_url_parser("http", "https")
+_PARSERS: Mapping[str, Callable[[object], object]] = {
+    "database_url": parse_database_url,
+    "web_port": _parse_port,
+    "web_url": _parse_web_url,
+    "alert_url": _parse_web_url,
+    "secret_key": _make_pattern_parser(
         r"\S{32,}",
         "write at least 32 characters that nobody can guess. This makes some: openssl rand -hex 32",
     ),
-    "trusted_proxy": _proxy,
-    "start": _like(r"members|everybody|nobody", "write members, everybody or nobody"),
-    "metrics_token": _token,
-    "forget": _long_time,
-    "webhook_networks": _networks,
-    "smtp_url": _address("smtp", "smtps"),
-    "imap_url": _address("imap", "imaps"),
-    "mail_from": _like(
+    "trusted_proxy": _parse_proxy,
+    "start": _make_pattern_parser(r"members|everybody|nobody", "write members, everybody or nobody"),
+    "metrics_token": _parse_token,
+    "forget": _parse_retention_period,
+    "webhook_networks": _parse_networks,
+    "smtp_url": _make_url_parser("smtp", "smtps"),
+    "imap_url": _make_url_parser("imap", "imaps"),
+    "mail_from": _make_pattern_parser(
         r"[^<>]*<[^\s<>@]+@[^\s<>@]+>|[^\s<>@]+@[^\s<>@]+",
         "write an e-mail address, as in Convenor <convenor@example.org>",
     ),
-    "slack_bot_token": _of_platform(
+    "slack_bot_token": _make_token_parser(
         "the Bot User OAuth Token (xoxb-…)", "xapp-", "Install App of your Slack app"
     ),
-    "slack_app_token": _of_platform(
+    "slack_app_token": _make_token_parser(
         "an App-Level Token (xapp-…)", "xox", "Basic Information of your Slack app"
     ),
-    "slack_signing_secret": _token,
-    "slack_client_secret": _token,
-    "slack_api_url": _WEB,
-    "discord_token": _of_platform("the token", "", "the page Bot of your Discord application"),
-    "discord_public_key": _like(
+    "slack_signing_secret": _parse_token,
+    "slack_client_secret": _parse_token,
+    "slack_api_url": _parse_web_url,
+    "discord_token": _make_token_parser("the token", "", "the page Bot of your Discord application"),
+    "discord_public_key": _make_pattern_parser(
         r"[0-9a-fA-F]{64}",
         "copy the 64 letters and digits of Public Key from the page of your Discord application",
     ),
-    "discord_api_url": _WEB,
-    "discord_gateway_url": _address("ws", "wss"),
+    "discord_api_url": _parse_web_url,
+    "discord_gateway_url": _make_url_parser("ws", "wss"),
 }
 """The parser for each field. Fields that are not listed are one line of text."""
 
@@ -204,7 +206,7 @@ class Settings(BaseSettings):
         hide_input_in_errors=True,
     )
 
-    database_url: SecretStr = Field(SecretStr(DATABASE), validation_alias="CONVENOR_DATABASE_URL")
+    database_url: SecretStr = Field(SecretStr(DEFAULT_DATABASE_URL), validation_alias="CONVENOR_DATABASE_URL")
     """A secret, because it may contain a password."""
     web_host: str = Field("127.0.0.1", validation_alias="CONVENOR_WEB_HOST")
     web_port: int = Field(8321, validation_alias="CONVENOR_WEB_PORT")
@@ -247,49 +249,51 @@ class Settings(BaseSettings):
 
     @field_validator("*", mode="before")
     @classmethod
-    def _read(cls, written: object, info: ValidationInfo) -> object:
-        return _READ.get(info.field_name or "", _text)(written)
+    def _parse_field(cls, value: object, info: ValidationInfo) -> object:
+        return _PARSERS.get(info.field_name or "", _parse_line)(value)
 
     @property
     def platforms(self) -> Mapping[str, str]:
         """The configured platforms, each with the variable that enables it."""
-        present = self._given
+        present = self._present_variables
         return {
             platform: names[0]
-            for platform, (switches, _) in _BELONG.items()
+            for platform, (switches, _) in _PLATFORM_VARIABLES.items()
             if (names := [name for name in switches if name in present])
         }
 
     @property
-    def halves(self) -> tuple[str, ...]:
+    def warnings(self) -> tuple[str, ...]:
         """Messages for the operator about settings that have no effect because another one is missing."""
-        enabled, present = self.platforms, self._given
+        enabled, present = self.platforms, self._present_variables
         unused = tuple(
             f"{dependent} is set, but {token} is not, so {platform} is not served. Set {token}, or remove {dependent}."
-            for platform, ((token, *_), dependents) in _BELONG.items()
+            for platform, ((token, *_), dependents) in _PLATFORM_VARIABLES.items()
             if platform not in enabled
             for dependent in dependents
             if dependent in present
         )
         return unused + tuple(
             f"CONVENOR_SMTP_URL is set, but {name} is not, so {consequence}. Set {name}."
-            for name, consequence in _MAIL_NEEDS.items()
+            for name, consequence in _EMAIL_REQUIREMENTS.items()
             if self.smtp_url and name not in present
         )
 
     @property
-    def mails(self) -> bool:
+    def can_send_email(self) -> bool:
         """Whether email can be sent. This needs the secret key, because addresses are stored encrypted."""
         return None not in (self.smtp_url, self.mail_from, self.secret_key)
 
     @property
-    def reads_mail(self) -> bool:
+    def can_receive_email(self) -> bool:
         """Whether people can reply to the bot's emails."""
-        return self.mails and self.imap_url is not None
+        return self.can_send_email and self.imap_url is not None
 
     @property
-    def _given(self) -> frozenset[str]:
-        return frozenset(name for name, field in NAMES.items() if getattr(self, field) is not None)
+    def _present_variables(self) -> frozenset[str]:
+        return frozenset(
+            name for name, field in FIELDS_BY_VARIABLE.items() if getattr(self, field) is not None
+        )
 
     @classmethod
     def settings_customise_sources(
@@ -304,13 +308,13 @@ class Settings(BaseSettings):
         return (env_settings, init_settings)
 
 
-_MAIL_NEEDS = {
+_EMAIL_REQUIREMENTS = {
     "CONVENOR_MAIL_FROM": "nobody can join or vote by e-mail",
     "CONVENOR_SECRET_KEY": "nobody can join or vote by e-mail",
     "CONVENOR_WEB_URL": "no invitation leaves",
 }
 """The variables that an SMTP server needs, each with the consequence of omitting it."""
-_BELONG = {
+_PLATFORM_VARIABLES = {
     "Slack": (
         ("SLACK_BOT_TOKEN", "SLACK_CLIENT_ID"),
         ("SLACK_APP_TOKEN", "SLACK_SIGNING_SECRET", "SLACK_CLIENT_SECRET"),
@@ -320,7 +324,7 @@ _BELONG = {
 }
 """For each platform: the variables that enable it, and those that have no effect without them."""
 
-NAMES = {str(field.validation_alias): name for name, field in Settings.model_fields.items()}
+FIELDS_BY_VARIABLE = {str(field.validation_alias): name for name, field in Settings.model_fields.items()}
 """The name of the `Settings` field for each environment variable."""
 
 
@@ -331,23 +335,23 @@ def read_settings(folder: Path | None = None) -> Settings:
         InvalidSettingsError: A file is unreadable, a value is invalid, or a name is misspelt.
     """
     folder = folder or Path()
-    toml_values, errors = _from_toml(folder / TOML_FILE)
-    env_values, env_errors = _from_env_file(folder / ENV_FILE)
-    errors += [*env_errors, *_slips(os.environ, "the environment")]
+    toml_values, errors = _read_toml_file(folder / TOML_FILE)
+    env_values, env_errors = _read_env_file(folder / ENV_FILE)
+    errors += [*env_errors, *_find_typos(os.environ, "the environment")]
     try:
         settings = Settings(**{**toml_values, **env_values})
     except ValidationError as invalid:
         errors += [f"{error['loc'][0]}: {error['ctx']['error']}." for error in invalid.errors()]
-        raise BadSettings(errors) from None
+        raise InvalidSettingsError(errors) from None
     if errors:
-        raise BadSettings(errors)
+        raise InvalidSettingsError(errors)
     return settings
 
 
-def _from_env_file(file: Path) -> tuple[dict[str, Any], list[str]]:
+def _read_env_file(file: Path) -> tuple[dict[str, Any], list[str]]:
     """Return the file's values by variable name, and the error messages."""
     try:
-        if errors := _broken_lines(file):
+        if errors := _list_syntax_errors(file):
             return {}, errors
         variables = {
             name.upper(): value for name, value in DotEnvSettingsSource(Settings, file).env_vars.items()
@@ -357,11 +361,11 @@ def _from_env_file(file: Path) -> tuple[dict[str, Any], list[str]]:
             f"{file.name} cannot be read. Give this user permission to read it, and keep it as UTF-8 text."
         ]
     # An empty value counts as absent.
-    values = {name: value for name, value in variables.items() if name in NAMES and value}
-    return values, list(_slips(variables, file.name))
+    values = {name: value for name, value in variables.items() if name in FIELDS_BY_VARIABLE and value}
+    return values, list(_find_typos(variables, file.name))
 
 
-def _broken_lines(file: Path) -> list[str]:
+def _list_syntax_errors(file: Path) -> list[str]:
     """List an error for each malformed line, which python-dotenv would ignore."""
     if not file.exists():
         return []
@@ -373,7 +377,7 @@ def _broken_lines(file: Path) -> list[str]:
         ]
 
 
-def _from_toml(file: Path) -> tuple[dict[str, Any], list[str]]:
+def _read_toml_file(file: Path) -> tuple[dict[str, Any], list[str]]:
     """Return the file's values by variable name, and the error messages."""
     try:
         document = tomllib.loads(file.read_text("utf-8"))
@@ -387,33 +391,50 @@ def _from_toml(file: Path) -> tuple[dict[str, Any], list[str]]:
         ]
     values: dict[str, Any] = {}
     errors: list[str] = []
-    fields = {field: name for name, field in NAMES.items()}
-    for key, value in _flat(document):
+    fields = {field: name for name, field in FIELDS_BY_VARIABLE.items()}
+    for key, value in _flatten_table(document):
         normalized = key.lower().replace(".", "_").replace("-", "_")
-        name = key.upper() if key.upper() in NAMES else fields.get(normalized.removeprefix("convenor_"))
+        name = (
+            key.upper()
+            if key.upper() in FIELDS_BY_VARIABLE
+            else fields.get(normalized.removeprefix("convenor_"))
+        )
         if name is not None:
             values[name] = value
         else:
-            matches = get_close_matches(normalized, [*fields, *(known.lower() for known in NAMES)], 1, 0.6)
-            suggestion = next(
-                (known for known in NAMES if matches and matches[0] in (known.lower(), NAMES[known])), None
+            matches = get_close_matches(
+                normalized, [*fields, *(known.lower() for known in FIELDS_BY_VARIABLE)], 1, 0.6
             )
-            hint = f"Did you mean {suggestion}?" if suggestion else f"The settings are: {', '.join(NAMES)}."
+            suggestion = next(
+                (
+                    known
+                    for known in FIELDS_BY_VARIABLE
+                    if matches and matches[0] in (known.lower(), FIELDS_BY_VARIABLE[known])
+                ),
+                None,
+            )
+            hint = (
+                f"Did you mean {suggestion}?"
+                if suggestion
+                else f"The settings are: {', '.join(FIELDS_BY_VARIABLE)}."
+            )
             errors.append(f"{key} in {file.name} is no setting of ours. {hint}")
     return values, errors
 
 
-def _flat(written: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, Any]]:
+def _flatten_table(table: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, Any]]:
     """Yield dotted keys and their values: `bot_token` under `[slack]` becomes `slack.bot_token`."""
-    for key, value in written.items():
+    for key, value in table.items():
         if isinstance(value, dict):
-            yield from _flat(value, f"{prefix}{key}.")
+            yield from _flatten_table(value, f"{prefix}{key}.")
         else:
             yield f"{prefix}{key}", value
 
 
-def _slips(given: Mapping[str, str | None], place: str) -> Iterator[str]:
+def _find_typos(variables: Mapping[str, str | None], source: str) -> Iterator[str]:
     """Yield an error for each unknown variable that closely resembles a setting."""
-    for name in given:
-        if name.upper() not in NAMES and (matches := get_close_matches(name.upper(), NAMES, 1, _ALIKE)):
-            yield f"{name} in {place} is no setting of ours. Did you mean {matches[0]}?"
+    for name in variables:
+        if name.upper() not in FIELDS_BY_VARIABLE and (
+            matches := get_close_matches(name.upper(), FIELDS_BY_VARIABLE, 1, _TYPO_SIMILARITY)
+        ):
+            yield f"{name} in {source} is no setting of ours. Did you mean {matches[0]}?"

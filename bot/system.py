@@ -8,11 +8,11 @@ from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 from os import urandom
 
-LEAP = timedelta(minutes=2)
+MAX_CLOCK_SKEW = timedelta(minutes=2)
 """The largest change of the system clock that counts as an ordinary correction instead of a jump."""
 
 
-def _running() -> float:
+def _read_monotonic_clock() -> float:
     """Return seconds on a clock that cannot be set. Where possible, it includes time spent suspended."""
     return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
 
@@ -25,48 +25,50 @@ class SystemClock:
     """
 
     def __init__(
-        self, shown: Callable[[], float] = time.time, running: Callable[[], float] = _running
+        self,
+        wall_clock: Callable[[], float] = time.time,
+        monotonic_clock: Callable[[], float] = _read_monotonic_clock,
     ) -> None:
-        self._shown = shown
-        self._running = running
-        self._began = shown() - running()
+        self._wall_clock = wall_clock
+        self._monotonic_clock = monotonic_clock
+        self._offset = wall_clock() - monotonic_clock()
 
     def now(self) -> datetime:
         """Return the trusted current time, in UTC."""
-        return datetime.fromtimestamp(self._present(), UTC)
+        return datetime.fromtimestamp(self._get_trusted_time(), UTC)
 
     @property
-    def leap(self) -> timedelta:
+    def skew(self) -> timedelta:
         """How far the system clock is ahead of the trusted time, or zero if it is within tolerance."""
-        ahead = timedelta(seconds=self._shown() - self._present())
-        return ahead if abs(ahead) > LEAP else timedelta(0)
+        ahead = timedelta(seconds=self._wall_clock() - self._get_trusted_time())
+        return ahead if abs(ahead) > MAX_CLOCK_SKEW else timedelta(0)
 
-    def hears(self, moment: datetime) -> None:
+    def observe_time(self, reported_at: datetime) -> None:
         """Compare the time that a platform reports with both clocks.
 
         If it confirms a jump of the system clock, the jump is accepted. Otherwise, if it contradicts the
         trusted time, the platform's time is adopted.
         """
-        reported = moment.timestamp()
-        system_time, trusted_time = self._shown(), self._present()
-        if system_time != trusted_time and abs(reported - system_time) <= LEAP.total_seconds():
-            self._began = system_time - self._running()
-        elif abs(reported - trusted_time) > LEAP.total_seconds():
-            self._began = reported - self._running()
+        reported = reported_at.timestamp()
+        system_time, trusted_time = self._wall_clock(), self._get_trusted_time()
+        if system_time != trusted_time and abs(reported - system_time) <= MAX_CLOCK_SKEW.total_seconds():
+            self._offset = system_time - self._monotonic_clock()
+        elif abs(reported - trusted_time) > MAX_CLOCK_SKEW.total_seconds():
+            self._offset = reported - self._monotonic_clock()
 
-    def _present(self) -> float:
-        elapsed = self._running()
-        system_time, expected = self._shown(), self._began + elapsed
-        if abs(system_time - expected) > LEAP.total_seconds():
+    def _get_trusted_time(self) -> float:
+        elapsed = self._monotonic_clock()
+        system_time, expected = self._wall_clock(), self._offset + elapsed
+        if abs(system_time - expected) > MAX_CLOCK_SKEW.total_seconds():
             return expected
-        self._began = system_time - elapsed
+        self._offset = system_time - elapsed
         return system_time
 
 
 class VirtualClock:
     """A clock for tests and simulations, which moves only when told to."""
 
-    leap = timedelta(0)
+    skew = timedelta(0)
 
     def __init__(self, start: datetime) -> None:
         self._now = start.astimezone(UTC)
@@ -75,36 +77,36 @@ class VirtualClock:
         """Return the simulated time, in UTC."""
         return self._now
 
-    def hears(self, moment: datetime) -> None:
+    def observe_time(self, reported_at: datetime) -> None:
         """Ignore the time that a platform reports."""
 
-    def move(self, by: timedelta) -> None:
+    def advance(self, duration: timedelta) -> None:
         """Move the clock forward by a duration."""
-        self._now += by
+        self._now += duration
 
-    def move_to(self, moment: datetime) -> None:
+    def advance_to(self, target: datetime) -> None:
         """Move the clock forward to `target`. An earlier time is ignored."""
-        self._now = max(self._now, moment.astimezone(UTC))
+        self._now = max(self._now, target.astimezone(UTC))
 
 
 class OffsetClock:
     """The system clock plus an offset that can be increased, so that a demonstration can skip ahead."""
 
-    leap = timedelta(0)
+    skew = timedelta(0)
 
     def __init__(self) -> None:
-        self._ahead = timedelta(0)
+        self._offset = timedelta(0)
 
     def now(self) -> datetime:
         """Return the system time plus the offset, in UTC."""
-        return datetime.now(UTC) + self._ahead
+        return datetime.now(UTC) + self._offset
 
-    def hears(self, moment: datetime) -> None:
+    def observe_time(self, reported_at: datetime) -> None:
         """Ignore the time that a platform reports, because it lacks the offset."""
 
-    def move_to(self, moment: datetime) -> None:
+    def advance_to(self, target: datetime) -> None:
         """Move the clock forward to `target`. An earlier time is ignored."""
-        self._ahead += max(moment - self.now(), timedelta(0))
+        self._offset += max(target - self.now(), timedelta(0))
 
 
 def generate_key() -> str:

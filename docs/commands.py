@@ -11,14 +11,14 @@ from collections.abc import Iterator
 from pathlib import Path
 from urllib.parse import quote
 
-from bot.app.bootstrap import manifest
+from bot.app.bootstrap import render_platform_manifest
 from bot.framework.commands import Permission
 from bot.settings import Settings
 from commands import FEATURES
 
-PAGE = Path(__file__).with_name("commands.md")
-SLACK = Path(__file__).parent / "guides" / "slack.md"
-LINK = re.compile(r"^\[new-app\]: .*$", re.MULTILINE)
+COMMANDS_PAGE = Path(__file__).with_name("commands.md")
+SLACK_GUIDE = Path(__file__).parent / "guides" / "slack.md"
+NEW_APP_LINK_PATTERN = re.compile(r"^\[new-app\]: .*$", re.MULTILINE)
 INTRODUCTION = """\
 # Commands
 
@@ -32,27 +32,27 @@ Most things have a button. Each can be typed, too. On Slack and Discord, write `
 | command | who | what |
 |---|---|---|
 """
-WHO = {
+PERMISSION_LABELS = {
     Permission.ANYONE: "anyone",
     Permission.OBSERVER: "members and observers",
     Permission.MEMBER: "members",
     Permission.FACILITATOR: "facilitators",
     Permission.COORDINATOR: "coordinators",
 }
-ASKER = "who asked; facilitators"
-OWNER = "who has or added it; facilitators"
-NARROWER = {
+_PROPOSER = "who asked; facilitators"
+_ASSIGNEE = "who has or added it; facilitators"
+AUDIENCE_OVERRIDES = {
     "manage": "coordinators; anyone, where no group is",
     "group create": "anyone, where no group is",
     "poll vote": "who can vote",
     "member leave": "members and observers",
     **{
-        f"poll {verb}": ASKER
+        f"poll {verb}": _PROPOSER
         for verb in ("amend", "extend", "close", "withdraw", "reopen", "nudge", "handover")
     },
     "poll recuse": "who can vote",
     "objection raise": "who can vote; others can add a comment",
-    "objection answer": ASKER,
+    "objection answer": _PROPOSER,
     "objection accept": "who raised it",
     "objection keep": "who raised it",
     "objection withdraw": "who raised or supports it",
@@ -65,7 +65,7 @@ NARROWER = {
     "rota confirm": "who is asked",
     "rota decline": "who is asked",
     "rota swap": "who has the turn",
-    **{f"action {verb}": OWNER for verb in ("edit", "done", "assign", "due", "reopen")},
+    **{f"action {verb}": _ASSIGNEE for verb in ("edit", "done", "assign", "due", "reopen")},
     "action decline": "who has it",
     "action drop": "who added it; facilitators",
     "reminder snooze": "who is reminded",
@@ -75,31 +75,33 @@ NARROWER = {
 """Who may run a command whose handler checks more than the declared permission, by command path."""
 
 
-def page() -> str:
+def render_commands_page() -> str:
     """Render the command reference as Markdown."""
-    return INTRODUCTION + "".join(_rows())
+    return INTRODUCTION + "".join(_iter_table_rows())
 
 
-def _rows() -> Iterator[str]:
+def _iter_table_rows() -> Iterator[str]:
     for feature in FEATURES:
         for registration in feature.commands:
             command = registration.command
-            if command.permission.of_people:
-                audience = NARROWER.get(command.path, WHO[command.permission])
+            if command.permission.is_for_users:
+                audience = AUDIENCE_OVERRIDES.get(command.path, PERMISSION_LABELS[command.permission])
                 slash_name = command.get_slash_name()
                 alias = "" if slash_name in ("", command.path) else f", `/{slash_name}`"
                 yield f"| `/{command.path}`{alias} | {audience} | {command.description.source} |\n"
 
 
-def new_app() -> str:
+def make_new_app_url() -> str:
     """Build the URL that opens Slack's app creation form with Convenor's manifest filled in."""
-    app_manifest = json.loads(manifest("slack", Settings(), None))
+    app_manifest = json.loads(render_platform_manifest("slack", Settings(), None))
     return "https://api.slack.com/apps?new_app=1&manifest_json=" + quote(
         json.dumps(app_manifest, separators=(",", ":"))
     )
 
 
 if __name__ == "__main__":
-    PAGE.write_text(page(), encoding="utf-8")
-    guide = SLACK.read_text(encoding="utf-8")
-    SLACK.write_text(LINK.sub(lambda _: f"[new-app]: {new_app()}", guide), encoding="utf-8")
+    COMMANDS_PAGE.write_text(render_commands_page(), encoding="utf-8")
+    guide = SLACK_GUIDE.read_text(encoding="utf-8")
+    SLACK_GUIDE.write_text(
+        NEW_APP_LINK_PATTERN.sub(lambda _: f"[new-app]: {make_new_app_url()}", guide), encoding="utf-8"
+    )

@@ -10,23 +10,30 @@ import sqlalchemy as sa
 from sqlmodel import Field, Relationship, col, func, select, update
 
 from bot.i18n import Text
-from storage.audit import ENTRY
+from storage.audit import AUDIT_ENTRY
 from storage.db.base import (
     Model,
     ReadModel,
     StoredText,
     datetime_column,
-    enum,
+    enum_column,
+    get_table,
     personal_column,
-    short_id_in,
-    table,
+    short_id_column,
 )
 from storage.db.session import Session
-from storage.groups.tables import GROUP, IS_CURRENT, IS_FACILITATOR, MEMBERSHIP, STAKEHOLDER, in_own_groups
-from storage.members.memberships import ABSENCE, name_column, seat_of
+from storage.groups.tables import (
+    GROUP,
+    IS_CURRENT,
+    IS_FACILITATOR,
+    MEMBERSHIP,
+    STAKEHOLDER,
+    select_in_own_groups,
+)
+from storage.members.memberships import ABSENCE, name_column, select_latest_membership_id
 
 
-class Status(StrEnum):
+class ActionItemStatus(StrEnum):
     """The state of an action item."""
 
     OPEN = "open"
@@ -34,30 +41,30 @@ class Status(StrEnum):
     CANCELLED = "cancelled"
 
 
-class ActionBase(Model):
+class ActionItemBase(Model):
     """The columns of an action item, which `ActionItem` and `ActionItemView` share."""
 
     id: int = Field(default=None, primary_key=True)
     key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     number: int
-    state: Status = enum(Status, default=Status.OPEN)
+    state: ActionItemStatus = enum_column(ActionItemStatus, default=ActionItemStatus.OPEN)
     text: StoredText
-    line: StoredText
+    label: StoredText
     """A label to find it by. May be empty."""
-    line_folded: StoredText
-    poll: StoredText
+    normalized_label: StoredText
+    poll_short_id: StoredText
     """The short id of the poll that it follows up. May be empty."""
     link: StoredText
     """The URL of the message that it was created from. May be empty."""
     result: StoredText = ""
     """Its outcome, or why it was cancelled."""
     due_at: datetime | None = datetime_column(default=None, nullable=True)
-    opened_by: int = personal_column(Text("actions that you added"), kept=True)
-    opened_at: datetime = datetime_column()
-    given_by: int = personal_column(kept=True)
+    created_by: int = personal_column(Text("actions that you added"), kept=True)
+    created_at: datetime = datetime_column()
+    assigned_by: int = personal_column(kept=True)
     """The participant who last assigned it, or the former assignee if they declined it."""
-    given_at: datetime = datetime_column()
+    assigned_at: datetime = datetime_column()
     changed_at: datetime = datetime_column()
     sequence: int = 0
     """The revision number for calendars (SEQUENCE in RFC 5545)."""
@@ -67,7 +74,7 @@ class ActionBase(Model):
     it, it is never overdue and nobody is reminded. Empty otherwise."""
 
 
-class ActionItem(ActionBase, table=True):
+class ActionItem(ActionItemBase, table=True):
     """An action item."""
 
     __tablename__ = "action_item"
@@ -77,57 +84,57 @@ class ActionItem(ActionBase, table=True):
         sa.Index("ix_action_item_due", "group_id", "state", "due_at"),
     )
 
-    owners: list["ActionAssignee"] = Relationship(
+    assignees: list["ActionAssignee"] = Relationship(
         cascade_delete=True, sa_relationship_kwargs={"lazy": "selectin"}
     )
 
 
-class ActionView(ActionBase, ReadModel):
+class ActionItemView(ActionItemBase, ReadModel):
     """An action item with the names of its assignees ("Ben, Chloé"), its creator and its last assigner."""
 
-    owners: str
-    adder: str
-    giver: str
-    zone: str
+    assignee_names: str
+    creator_name: str
+    assigner_name: str
+    timezone: str
     """The group's time zone, in which its dates are shown."""
 
     @property
-    def short(self) -> str:
+    def short_id(self) -> str:
         """The id that people type."""
         return f"A-{self.number}"
 
-    def is_late(self, at: datetime) -> bool:
+    def is_overdue(self, now: datetime) -> bool:
         """Return whether it is overdue at a given time."""
         is_active = self.ended_at is None and not self.suspended_by
-        return is_active and self.due_at is not None and self.due_at <= at
+        return is_active and self.due_at is not None and self.due_at <= now
 
 
-class AssignedAction(ActionView):
+class AssignedActionItem(ActionItemView):
     """An action item as one of its assignees sees it."""
 
     is_new: bool
     """Someone else assigned it to them recently."""
-    giver_left: bool
+    has_assigner_left: bool
 
 
-class ActionOwner(Model, table=True):
+class ActionAssignee(Model, table=True):
     """An assignee of an action item."""
 
     __tablename__ = "action_assignee"
 
-    action_id: int = Field(default=None, foreign_key="action_item.id", primary_key=True)
+    action_item_id: int = Field(default=None, foreign_key="action_item.id", primary_key=True)
     participant: int = personal_column(Text("actions that you have, or had"), kept=True, primary_key=True)
 
 
-class ActionCount(NamedTuple):
+class ActionItemCount(NamedTuple):
     """The number of action items assigned to the members of a stakeholder group."""
 
     stakeholder: str
-    actions: int
+    action_items: int
 
 
-ACTION, OWNER = table(ActionItem), table(ActionOwner)
-IS_SUSPENDED = ACTION.c.suspended_by != ""
+ACTION_ITEM, ASSIGNEE = get_table(ActionItem), get_table(ActionAssignee)
+IS_SUSPENDED = ACTION_ITEM.c.suspended_by != ""
 
 
 def _name_or_dash(name: sa.ColumnElement[str]) -> sa.ColumnElement[str]:
@@ -135,87 +142,106 @@ def _name_or_dash(name: sa.ColumnElement[str]) -> sa.ColumnElement[str]:
     return sa.func.coalesce(sa.func.nullif(name, ""), "—")
 
 
-_OWNERS = (
+_ASSIGNEE_NAMES = (
     sa.select(sa.func.aggregate_strings(_name_or_dash(MEMBERSHIP.c.name), ", "))
-    .join_from(OWNER, MEMBERSHIP, MEMBERSHIP.c.id == seat_of(ACTION.c.group_id, OWNER.c.participant))
-    .where(OWNER.c.action_id == ACTION.c.id)
-    .correlate(ACTION)
+    .join_from(
+        ASSIGNEE,
+        MEMBERSHIP,
+        MEMBERSHIP.c.id == select_latest_membership_id(ACTION_ITEM.c.group_id, ASSIGNEE.c.participant),
+    )
+    .where(ASSIGNEE.c.action_item_id == ACTION_ITEM.c.id)
+    .correlate(ACTION_ITEM)
 )
-ACTIONS = sa.select(
-    ACTION,
-    sa.func.coalesce(_OWNERS.scalar_subquery(), "—").label("assignee_names"),
-    _name_or_dash(name_column(ACTION.c.group_id, ACTION.c.opened_by)).label("creator_name"),
-    _name_or_dash(name_column(ACTION.c.group_id, ACTION.c.given_by)).label("assigner_name"),
-    GROUP.c.zone,
-).join(GROUP, GROUP.c.id == ACTION.c.group_id)
-_BY_DUE_DATE = (ACTION.c.due_at.is_(None), ACTION.c.due_at, ACTION.c.id)
+ACTION_ITEM_VIEWS = sa.select(
+    ACTION_ITEM,
+    sa.func.coalesce(_ASSIGNEE_NAMES.scalar_subquery(), "—").label("assignee_names"),
+    _name_or_dash(name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.created_by)).label("creator_name"),
+    _name_or_dash(name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.assigned_by)).label("assigner_name"),
+    GROUP.c.timezone,
+).join(GROUP, GROUP.c.id == ACTION_ITEM.c.group_id)
+_BY_DUE_DATE = (ACTION_ITEM.c.due_at.is_(None), ACTION_ITEM.c.due_at, ACTION_ITEM.c.id)
 
 
 class ActionItemEvent(NamedTuple):
     """An audit entry that added, ended, reopened or rescheduled an action item."""
 
     seq: int
-    at: datetime
+    created_at: datetime
     kind: str
     number: int
     body: str
 
     @property
-    def is_move(self) -> bool:
+    def is_reschedule(self) -> bool:
         """Whether it changed the due date."""
         return self.kind == "action.moved"
 
 
-_ENDS = {"action.done": Status.DONE, "action.dropped": Status.CANCELLED}
-STEPS = (
-    sa.select(ENTRY.c.seq, ENTRY.c.at, ENTRY.c.kind, ACTION.c.number, ENTRY.c.body)
-    .join_from(
-        ACTION, ENTRY, (ENTRY.c.group_id == ACTION.c.group_id) & (ENTRY.c.subject == short_id_in(ACTION, "A"))
+_FINAL_STATUSES = {"action.done": ActionItemStatus.DONE, "action.dropped": ActionItemStatus.CANCELLED}
+ACTION_ITEM_EVENTS = (
+    sa.select(
+        AUDIT_ENTRY.c.seq,
+        AUDIT_ENTRY.c.created_at,
+        AUDIT_ENTRY.c.kind,
+        ACTION_ITEM.c.number,
+        AUDIT_ENTRY.c.body,
     )
-    .where(ENTRY.c.kind.in_(("action.added", "action.reopened", "action.moved", *_ENDS)))
+    .join_from(
+        ACTION_ITEM,
+        AUDIT_ENTRY,
+        (AUDIT_ENTRY.c.group_id == ACTION_ITEM.c.group_id)
+        & (AUDIT_ENTRY.c.subject == short_id_column(ACTION_ITEM, "A")),
+    )
+    .where(AUDIT_ENTRY.c.kind.in_(("action.added", "action.reopened", "action.moved", *_FINAL_STATUSES)))
 )
 
 
-def as_it_was(action: ActionView, steps: Iterable[ActionItemEvent], at: datetime) -> ActionView:
+def get_past_state(
+    action: ActionItemView, events: Iterable[ActionItemEvent], as_of: datetime
+) -> ActionItemView:
     """Return an action item with its state and due date at a past time, so that old reports do not change."""
-    values: dict[str, Any] = {"state": Status.OPEN, "ended_at": None, "suspended_by": ""}
-    for event in sorted(candidate for candidate in steps if candidate.number == action.number):
-        if event.at > at and event.is_move:
+    values: dict[str, Any] = {"state": ActionItemStatus.OPEN, "ended_at": None, "suspended_by": ""}
+    for event in sorted(candidate for candidate in events if candidate.number == action.number):
+        if event.created_at > as_of and event.is_reschedule:
             before = json.loads(event.body)["facts"].get("from")
             values.setdefault("due_at", before and datetime.fromisoformat(before))
-        elif event.at <= at and not event.is_move:
-            ended_at = (values["ended_at"] or event.at) if event.kind in _ENDS else None
-            values |= {"state": _ENDS.get(event.kind, Status.OPEN), "ended_at": ended_at}
+        elif event.created_at <= as_of and not event.is_reschedule:
+            ended_at = (values["ended_at"] or event.created_at) if event.kind in _FINAL_STATUSES else None
+            values |= {"state": _FINAL_STATUSES.get(event.kind, ActionItemStatus.OPEN), "ended_at": ended_at}
     return action.model_copy(update=values)
 
 
-def _list_views(session: Session, query: sa.Select[*tuple[Any, ...]], **params: object) -> list[ActionView]:
-    return [ActionView.model_validate(row) for row in session.exec(query, params=params).all()]
+def _list_views(
+    session: Session, query: sa.Select[*tuple[Any, ...]], **params: object
+) -> list[ActionItemView]:
+    return [ActionItemView.model_validate(row) for row in session.exec(query, params=params).all()]
 
 
-def by_number(session: Session, group_id: int, number: int) -> ActionView | None:
+def find_by_number(session: Session, group_id: int, number: int) -> ActionItemView | None:
     """Return the group's action item with this number."""
-    query = ACTIONS.where(col(ActionItem.group_id) == group_id, col(ActionItem.number) == number)
+    query = ACTION_ITEM_VIEWS.where(col(ActionItem.group_id) == group_id, col(ActionItem.number) == number)
     return next(iter(_list_views(session, query)), None)
 
 
-def find_anywhere(session: Session, key: str) -> ActionView | None:
+def find_by_key(session: Session, key: str) -> ActionItemView | None:
     """Return the action item with this key, of any group."""
-    return next(iter(_list_views(session, ACTIONS.where(col(ActionItem.key) == key))), None)
+    return next(iter(_list_views(session, ACTION_ITEM_VIEWS.where(col(ActionItem.key) == key))), None)
 
 
-def view(session: Session, action: ActionItem) -> ActionView:
+def get_view(session: Session, action: ActionItem) -> ActionItemView:
     """Return an action item as it is now, with names."""
-    (view,) = _list_views(session, ACTIONS.where(col(ActionItem.key) == action.key))
+    (view,) = _list_views(session, ACTION_ITEM_VIEWS.where(col(ActionItem.key) == action.key))
     return view
 
 
 def _select_in_state(group_id: int, state: str) -> sa.Select[*tuple[Any, ...]]:
-    return ACTIONS.where(col(ActionItem.group_id) == group_id, col(ActionItem.state) == state)
+    return ACTION_ITEM_VIEWS.where(col(ActionItem.group_id) == group_id, col(ActionItem.state) == state)
 
 
 _LISTED = (
-    ACTIONS.where(ACTION.c.group_id == sa.bindparam("group_id"), ACTION.c.state == sa.bindparam("state"))
+    ACTION_ITEM_VIEWS.where(
+        ACTION_ITEM.c.group_id == sa.bindparam("group_id"), ACTION_ITEM.c.state == sa.bindparam("state")
+    )
     .order_by(*_BY_DUE_DATE)
     .limit(sa.bindparam("limit"))
     .offset(sa.bindparam("offset"))
@@ -226,83 +252,101 @@ def list_action_items(
     session: Session,
     group_id: int,
     state: str,
-    most: int,
-    skip: int = 0,
+    limit: int,
+    offset: int = 0,
     participant: int = 0,
-    line: str = "",
+    label: str = "",
     since: datetime | None = None,
-) -> list[ActionView]:
+) -> list[ActionItemView]:
     """List action items by due date, optionally filtered by assignee, normalized label or creation time."""
     query = _LISTED
     if participant:
-        query = query.where(col(ActionItem.owners).any(col(ActionOwner.participant) == participant))
-    if line:
-        query = query.where(col(ActionItem.line_folded) == line)
+        query = query.where(col(ActionItem.assignees).any(col(ActionAssignee.participant) == participant))
+    if label:
+        query = query.where(col(ActionItem.normalized_label) == label)
     if since:
-        query = query.where(col(ActionItem.opened_at) >= since)
-    return _list_views(session, query, group_id=group_id, state=state, limit=most, offset=skip)
+        query = query.where(col(ActionItem.created_at) >= since)
+    return _list_views(session, query, group_id=group_id, state=state, limit=limit, offset=offset)
 
 
-def following(session: Session, group_id: int, poll: str, most: int) -> list[ActionView]:
+def list_for_poll(session: Session, group_id: int, poll_short_id: str, limit: int) -> list[ActionItemView]:
     """List the open action items that follow up a poll, given by its short id."""
-    query = _select_in_state(group_id, Status.OPEN).where(col(ActionItem.poll) == poll)
-    return _list_views(session, query.order_by(*_BY_DUE_DATE).limit(most))
+    query = _select_in_state(group_id, ActionItemStatus.OPEN).where(
+        col(ActionItem.poll_short_id) == poll_short_id
+    )
+    return _list_views(session, query.order_by(*_BY_DUE_DATE).limit(limit))
 
 
-def added_by(session: Session, group_id: int, state: str, participant: int) -> list[ActionView]:
+def list_created_by(session: Session, group_id: int, state: str, participant: int) -> list[ActionItemView]:
     """List the action items that a participant added, oldest first."""
-    query = _select_in_state(group_id, state).where(col(ActionItem.opened_by) == participant)
+    query = _select_in_state(group_id, state).where(col(ActionItem.created_by) == participant)
     return _list_views(session, query.order_by(col(ActionItem.id)))
 
 
-def given_since(session: Session, group_id: int, by: int, since: datetime) -> int:
+def count_assigned_to_others(session: Session, group_id: int, participant: int, since: datetime) -> int:
     """Count the action items that a participant added from `since` on, and that are assigned to others."""
-    others = col(ActionItem.owners).any(col(ActionOwner.participant) != by)
-    added = ActionItem.group_id == group_id, ActionItem.opened_by == by, ActionItem.opened_at >= since
+    others = col(ActionItem.assignees).any(col(ActionAssignee.participant) != participant)
+    added = (
+        ActionItem.group_id == group_id,
+        ActionItem.created_by == participant,
+        ActionItem.created_at >= since,
+    )
     return session.exec(select(func.count()).select_from(ActionItem).where(*added, others)).one()
 
 
-def list_overdue(session: Session, group_id: int, state: str, by: datetime, most: int) -> list[ActionView]:
+def list_overdue(
+    session: Session, group_id: int, state: str, due_by: datetime, limit: int
+) -> list[ActionItemView]:
     """List the action items that were due by a given time, earliest first."""
-    query = _select_in_state(group_id, state).where(col(ActionItem.due_at) <= by, ~IS_SUSPENDED)
-    return _list_views(session, query.order_by(*_BY_DUE_DATE).limit(most))
+    query = _select_in_state(group_id, state).where(col(ActionItem.due_at) <= due_by, ~IS_SUSPENDED)
+    return _list_views(session, query.order_by(*_BY_DUE_DATE).limit(limit))
 
 
-def dated(session: Session, group_id: int, since: datetime) -> list[ActionView]:
+def list_due_after(session: Session, group_id: int, since: datetime) -> list[ActionItemView]:
     """List the action items in any state that are due after a given time, earliest first."""
-    query = ACTIONS.where(col(ActionItem.group_id) == group_id, col(ActionItem.due_at) > since)
+    query = ACTION_ITEM_VIEWS.where(col(ActionItem.group_id) == group_id, col(ActionItem.due_at) > since)
     return _list_views(session, query.order_by(*_BY_DUE_DATE))
 
 
 def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
     """Select `AssignedActionItem` rows, with the parameters `person_id`, `state`, `since` and `limit`."""
     is_person = (MEMBERSHIP.c.person_id == sa.bindparam("person_id")) & IS_CURRENT
-    since = sa.bindparam("since", type_=ACTION.c.given_at.type)
+    since = sa.bindparam("since", type_=ACTION_ITEM.c.assigned_at.type)
     was_away = sa.exists().where(
-        ABSENCE.c.seat_id == MEMBERSHIP.c.id, ABSENCE.c.since <= ACTION.c.given_at, ABSENCE.c.until > since
+        ABSENCE.c.membership_id == MEMBERSHIP.c.id,
+        ABSENCE.c.starts_at <= ACTION_ITEM.c.assigned_at,
+        ABSENCE.c.ends_at > since,
     )
-    is_new = ((ACTION.c.given_at > since) | was_away) & (ACTION.c.given_by != MEMBERSHIP.c.number)
+    is_new = ((ACTION_ITEM.c.assigned_at > since) | was_away) & (
+        ACTION_ITEM.c.assigned_by != MEMBERSHIP.c.number
+    )
     assigner = MEMBERSHIP.alias()
     assigner_is_member = sa.exists().where(
-        assigner.c.group_id == ACTION.c.group_id,
-        assigner.c.number == ACTION.c.given_by,
-        assigner.c.until.is_(None),
+        assigner.c.group_id == ACTION_ITEM.c.group_id,
+        assigner.c.number == ACTION_ITEM.c.assigned_by,
+        assigner.c.ended_at.is_(None),
     )
     # Without this subquery, the database would look up the names for every open action item before filtering.
-    candidate = ACTION.alias()
+    candidate = ACTION_ITEM.alias()
     own_ids = (
         sa.select(candidate.c.id)
         .join(MEMBERSHIP, MEMBERSHIP.c.group_id == candidate.c.group_id)
-        .join(OWNER, (OWNER.c.action_id == candidate.c.id) & (OWNER.c.participant == MEMBERSHIP.c.number))
+        .join(
+            ASSIGNEE,
+            (ASSIGNEE.c.action_item_id == candidate.c.id) & (ASSIGNEE.c.participant == MEMBERSHIP.c.number),
+        )
         .where(is_person, candidate.c.state == sa.bindparam("state"))
     )
     return (
-        ACTIONS.add_columns(
-            is_new.label("is_new"), (~assigner_is_member.correlate(ACTION)).label("has_assigner_left")
+        ACTION_ITEM_VIEWS.add_columns(
+            is_new.label("is_new"), (~assigner_is_member.correlate(ACTION_ITEM)).label("has_assigner_left")
         )
-        .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == ACTION.c.group_id) & is_person)
-        .join(OWNER, (OWNER.c.action_id == ACTION.c.id) & (OWNER.c.participant == MEMBERSHIP.c.number))
-        .where(ACTION.c.id.in_(own_ids), ACTION.c.state == sa.bindparam("state"), ~IS_SUSPENDED)
+        .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == ACTION_ITEM.c.group_id) & is_person)
+        .join(
+            ASSIGNEE,
+            (ASSIGNEE.c.action_item_id == ACTION_ITEM.c.id) & (ASSIGNEE.c.participant == MEMBERSHIP.c.number),
+        )
+        .where(ACTION_ITEM.c.id.in_(own_ids), ACTION_ITEM.c.state == sa.bindparam("state"), ~IS_SUSPENDED)
         .order_by(*_BY_DUE_DATE)
         .limit(sa.bindparam("limit"))
     )
@@ -311,129 +355,142 @@ def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
 # The inbox and the notification planner run these, so they are built once. Other queries are built in the call.
 _ASSIGNED = _select_assigned()
 _ASSIGNED_DUE_OR_NEW = _ASSIGNED.where(
-    (ACTION.c.due_at <= sa.bindparam("until")) | _ASSIGNED.selected_columns.is_new
+    (ACTION_ITEM.c.due_at <= sa.bindparam("until")) | _ASSIGNED.selected_columns.is_new
 )
 
 
-def for_person(
+def list_for_person(
     session: Session,
     person_id: int,
     state: str,
     until: datetime,
     since: datetime,
-    most: int,
-    everything: bool,
-) -> list[AssignedAction]:
+    limit: int,
+    include_all: bool,
+) -> list[AssignedActionItem]:
     """List a person's action items in all their groups, by due date.
 
     Unless `include_all` is set, only those are listed that are due by `until` or are new. An item is new if someone
     else assigned it after `since`, or during an absence that ended after `since`.
     """
-    query = _ASSIGNED if everything else _ASSIGNED_DUE_OR_NEW
-    params = {"person_id": person_id, "state": state, "until": until, "since": since, "limit": most}
-    return [AssignedAction.model_validate(row) for row in session.exec(query, params=params).all()]
+    query = _ASSIGNED if include_all else _ASSIGNED_DUE_OR_NEW
+    params = {"person_id": person_id, "state": state, "until": until, "since": since, "limit": limit}
+    return [AssignedActionItem.model_validate(row) for row in session.exec(query, params=params).all()]
 
 
-def in_state(state: str) -> sa.Select[Any]:
+def make_inbox_query(state: str) -> sa.Select[Any]:
     """Build the inbox query for action items in this state in the person's groups."""
-    return in_own_groups(ACTION, ACTION.c.state == state)
+    return select_in_own_groups(ACTION_ITEM, ACTION_ITEM.c.state == state)
 
 
-def participants(session: Session, action_id: int) -> list[int]:
+def list_assignee_numbers(session: Session, action_item_id: int) -> list[int]:
     """List the participant numbers of the assignees."""
-    query = select(ActionOwner.participant).where(ActionOwner.action_id == action_id)
-    return list(session.exec(query.order_by(col(ActionOwner.participant))))
+    query = select(ActionAssignee.participant).where(ActionAssignee.action_item_id == action_item_id)
+    return list(session.exec(query.order_by(col(ActionAssignee.participant))))
 
 
-def persons(session: Session, action_id: int) -> list[int]:
+def list_assignee_person_ids(session: Session, action_item_id: int) -> list[int]:
     """List the person ids of the assignees who are still members."""
-    query = sa.select(MEMBERSHIP.c.person_id).join_from(ACTION, OWNER, OWNER.c.action_id == ACTION.c.id)
+    query = sa.select(MEMBERSHIP.c.person_id).join_from(
+        ACTION_ITEM, ASSIGNEE, ASSIGNEE.c.action_item_id == ACTION_ITEM.c.id
+    )
     is_assignee = (
-        (MEMBERSHIP.c.group_id == ACTION.c.group_id)
-        & (MEMBERSHIP.c.number == OWNER.c.participant)
+        (MEMBERSHIP.c.group_id == ACTION_ITEM.c.group_id)
+        & (MEMBERSHIP.c.number == ASSIGNEE.c.participant)
         & IS_CURRENT
     )
-    statement = query.join(MEMBERSHIP, is_assignee).where(ACTION.c.id == action_id).order_by(MEMBERSHIP.c.id)
+    statement = (
+        query.join(MEMBERSHIP, is_assignee)
+        .where(ACTION_ITEM.c.id == action_item_id)
+        .order_by(MEMBERSHIP.c.id)
+    )
     return list(session.scalars(statement))
 
 
-def shares(
+def count_by_stakeholder(
     session: Session, group_id: int, state: str, since: datetime, until: datetime
-) -> list[ActionCount]:
+) -> list[ActionItemCount]:
     """Count the action items of each stakeholder group that are in a state, or ended after `since`.
 
     Those added after `until` are left out.
     """
     query = (
-        sa.select(STAKEHOLDER.c.name, sa.func.count(sa.distinct(ACTION.c.id)))
-        .join_from(ACTION, OWNER, OWNER.c.action_id == ACTION.c.id)
-        .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(ACTION.c.group_id, OWNER.c.participant))
+        sa.select(STAKEHOLDER.c.name, sa.func.count(sa.distinct(ACTION_ITEM.c.id)))
+        .join_from(ACTION_ITEM, ASSIGNEE, ASSIGNEE.c.action_item_id == ACTION_ITEM.c.id)
+        .join(
+            MEMBERSHIP,
+            MEMBERSHIP.c.id == select_latest_membership_id(ACTION_ITEM.c.group_id, ASSIGNEE.c.participant),
+        )
         .join(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
         .where(
-            ACTION.c.group_id == group_id,
-            (ACTION.c.state == state) | (ACTION.c.ended_at > since),
-            ACTION.c.opened_at <= until,
+            ACTION_ITEM.c.group_id == group_id,
+            (ACTION_ITEM.c.state == state) | (ACTION_ITEM.c.ended_at > since),
+            ACTION_ITEM.c.created_at <= until,
             IS_CURRENT,
         )
-        .group_by(STAKEHOLDER.c.id, STAKEHOLDER.c.name, STAKEHOLDER.c.place)
-        .order_by(STAKEHOLDER.c.place)
+        .group_by(STAKEHOLDER.c.id, STAKEHOLDER.c.name, STAKEHOLDER.c.position)
+        .order_by(STAKEHOLDER.c.position)
     )
-    return [ActionCount(*row) for row in session.exec(query).all()]
+    return [ActionItemCount(*row) for row in session.exec(query).all()]
 
 
 # Changes
 
 
-def to_change(session: Session, action: ActionView, at: datetime) -> ActionItem:
+def edit_action_item(session: Session, action: ActionItemView, now: datetime) -> ActionItem:
     """Return the row behind a view, marked as changed for calendars. The view stays as it was."""
     row = session.get_one(ActionItem, action.id)
-    row.changed_at = at
+    row.changed_at = now
     row.sequence += 1
     return row
 
 
-def give(session: Session, action: ActionView, owners: Iterable[int], by: int, at: datetime) -> ActionView:
+def set_assignees(
+    session: Session, action: ActionItemView, assignees: Iterable[int], assigned_by: int, now: datetime
+) -> ActionItemView:
     """Replace the assignees of an action item."""
-    row = to_change(session, action, at)
-    row.owners = [ActionOwner(participant=number) for number in owners]
-    row.given_by, row.given_at = by, at
-    return view(session, row)
+    row = edit_action_item(session, action, now)
+    row.assignees = [ActionAssignee(participant=number) for number in assignees]
+    row.assigned_by, row.assigned_at = assigned_by, now
+    return get_view(session, row)
 
 
 # Action items of decisions that no longer apply
 
-_AWAITS_REVIEW = ACTION.c.state == Status.OPEN, IS_SUSPENDED
-ANY_SUSPENDED = in_own_groups(ACTION, *_AWAITS_REVIEW)
+_AWAITS_REVIEW = ACTION_ITEM.c.state == ActionItemStatus.OPEN, IS_SUSPENDED
+SUSPENDED_INBOX_QUERY = select_in_own_groups(ACTION_ITEM, *_AWAITS_REVIEW)
 """The inbox query for suspended action items in the person's groups."""
 
 
-def suspend(session: Session, group: int, poll_id: str, decision_key: str) -> int:
+def suspend_for_poll(session: Session, group_id: int, poll_short_id: str, decision_key: str) -> int:
     """Suspend the open action items that follow up a poll, given by its short id, and return their number."""
     following = (
-        col(ActionItem.group_id) == group,
-        col(ActionItem.poll) == poll_id,
+        col(ActionItem.group_id) == group_id,
+        col(ActionItem.poll_short_id) == poll_short_id,
         col(ActionItem.ended_at).is_(None),
     )
     return session.exec(update(ActionItem).where(*following).values(suspended_by=decision_key)).rowcount
 
 
-def resume(session: Session, action: ActionView) -> ActionView:
+def resume_action_item(session: Session, action: ActionItemView) -> ActionItemView:
     """End the suspension of an action item."""
     row = session.get_one(ActionItem, action.id)
     row.suspended_by = ""
-    return view(session, row)
+    return get_view(session, row)
 
 
-def list_suspended(session: Session, group_id: int, decision_key: str) -> list[ActionView]:
+def list_suspended(session: Session, group_id: int, decision_key: str) -> list[ActionItemView]:
     """List the open action items that were suspended with a decision."""
-    suspended = ACTION.c.group_id == group_id, ACTION.c.suspended_by == decision_key
-    query = ACTIONS.where(*suspended, *_AWAITS_REVIEW).order_by(ACTION.c.number)
+    suspended = ACTION_ITEM.c.group_id == group_id, ACTION_ITEM.c.suspended_by == decision_key
+    query = ACTION_ITEM_VIEWS.where(*suspended, *_AWAITS_REVIEW).order_by(ACTION_ITEM.c.number)
     return _list_views(session, query)
 
 
-def list_decisions_to_review(session: Session, person_id: int, most: int) -> list[str]:
+def list_decisions_to_review(session: Session, person_id: int, limit: int) -> list[str]:
     """List the keys of decisions with suspended action items, in the groups that a person facilitates."""
     own = sa.select(MEMBERSHIP.c.group_id).where(MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR)
-    query = sa.select(ACTION.c.suspended_by).where(ACTION.c.group_id.in_(own), *_AWAITS_REVIEW)
-    statement = query.group_by(ACTION.c.suspended_by).order_by(sa.func.min(ACTION.c.id)).limit(most)
+    query = sa.select(ACTION_ITEM.c.suspended_by).where(ACTION_ITEM.c.group_id.in_(own), *_AWAITS_REVIEW)
+    statement = (
+        query.group_by(ACTION_ITEM.c.suspended_by).order_by(sa.func.min(ACTION_ITEM.c.id)).limit(limit)
+    )
     return list(session.scalars(statement))

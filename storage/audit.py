@@ -12,10 +12,10 @@ from sqlmodel import Field, col, func, select
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.members import NEW_MEMBER_PERIOD, Membership
-from storage.db.base import Model, StoredText, datetime_column, personal_column, table
+from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.digests import pinned_card
-from storage.groups.tables import GROUP, MEMBERSHIP, is_new
+from storage.groups.tables import GROUP, MEMBERSHIP, is_new_member
 from storage.integrations import webhooks
 
 
@@ -34,15 +34,15 @@ class AuditEntry(Model, table=True):
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     seq: int = Field(primary_key=True)
-    at: datetime = datetime_column()
-    by: int | None
+    created_at: datetime = datetime_column()
+    actor: int | None
     kind: StoredText
     subject: StoredText
     body: StoredText
     hash: StoredText
 
 
-class OpeningRow(Model, table=True):
+class PersonalValueRow(Model, table=True):
     """A personal value of an entry, and its salt.
 
     The entry holds only the hash of both, so the value can be erased without breaking the chain.
@@ -61,13 +61,13 @@ class OpeningRow(Model, table=True):
     )
 
 
-ENTRY = table(AuditEntry)
-_INSERT_ENTRY = sa.insert(ENTRY)
-OPENING = table(OpeningRow)
-_INSERT_OPENING = sa.insert(OPENING)
+AUDIT_ENTRY = get_table(AuditEntry)
+_INSERT_ENTRY = sa.insert(AUDIT_ENTRY)
+PERSONAL_VALUE = get_table(PersonalValueRow)
+_INSERT_PERSONAL_VALUE = sa.insert(PERSONAL_VALUE)
 
 
-RESTORED = "record.restored"
+RESTORED_KIND = "record.restored"
 """The kind of entry that records a restore, and since when entries were lost."""
 
 
@@ -75,7 +75,7 @@ RESTORED = "record.restored"
 class _Head:
     seq: int
     hash: str
-    last_at: datetime
+    created_at: datetime
 
 
 BATCH_SIZE = 500
@@ -83,18 +83,20 @@ BATCH_SIZE = 500
 
 # Appending. Every command that changes something runs these statements, so they are built once.
 
-_group = sa.bindparam("group", type_=sa.Integer)
+_GROUP_ID = sa.bindparam("group", type_=sa.Integer)
 # The caller has locked the group's row.
-_TAKE_HEAD = (
-    sa.select(GROUP.c.seq, GROUP.c.hash, GROUP.c.last_at).where(GROUP.c.id == _group).with_for_update()
+_LOCK_HEAD = (
+    sa.select(GROUP.c.audit_seq, GROUP.c.audit_hash, GROUP.c.last_entry_at)
+    .where(GROUP.c.id == _GROUP_ID)
+    .with_for_update()
 )
-_MOVE_HEAD = (
+_UPDATE_HEAD = (
     sa.update(GROUP)
-    .where(GROUP.c.id == _group)
+    .where(GROUP.c.id == _GROUP_ID)
     .values(
         audit_seq=sa.bindparam("to_seq", type_=sa.Integer),
         audit_hash=sa.bindparam("to_hash", type_=sa.String),
-        last_entry_at=sa.bindparam("to_at", type_=GROUP.c.last_at.type),
+        last_entry_at=sa.bindparam("to_at", type_=GROUP.c.last_entry_at.type),
     )
 )
 
@@ -103,9 +105,9 @@ def append_entry(
     session: Session,
     group_id: int,
     kind: str,
-    at: datetime,
+    now: datetime,
     *,
-    by: int | None,
+    actor: int | None,
     subject: str = "",
     facts: Mapping[str, AuditValue] | None = None,
     personal: Mapping[str, tuple[str, str]] | None = None,
@@ -119,22 +121,22 @@ def append_entry(
         now: When it happened. It is never logged as earlier than the previous entry.
         actor: The participant number of the actor, or None for the system.
         subject: The short id of the entity.
-        facts: Public values. One that is stored elsewhere with its salt can be given as a `audit_chain.salted_hash`.
+        facts: Public values. One that is stored elsewhere with its salt can be given as a `audit_chain.hash_personal_value`.
         personal: The salt and value of each personal field. The entry holds only their hash.
     """
-    heads: dict[int, _Head] = session.shared.setdefault(append_entry, {})
+    heads: dict[int, _Head] = session.batch_state.setdefault(append_entry, {})
     head = heads.get(group_id)
     if head is None:
-        read = session.heads_read.get(group_id) or session.exec(_TAKE_HEAD, params={"group": group_id}).one()
+        read = session.audit_heads.get(group_id) or session.exec(_LOCK_HEAD, params={"group": group_id}).one()
         head = _Head(*read)
         heads[group_id] = head
-    at = max(at, head.last_at)
+    now = max(now, head.created_at)
     seq = head.seq + 1
     body: dict[str, AuditValue] = {
         "seq": seq,
-        "at": audit_chain.format_timestamp(at),
+        "at": audit_chain.format_timestamp(now),
         "kind": kind,
-        "by": audit_chain.format_actor(by),
+        "by": audit_chain.format_actor(actor),
     }
     if subject:
         body["subject"] = subject
@@ -142,21 +144,22 @@ def append_entry(
         body["facts"] = facts
     if personal:
         body["personal"] = {
-            field: audit_chain.salted_hash(salt, field, value) for field, (salt, value) in personal.items()
+            field: audit_chain.hash_personal_value(salt, field, value)
+            for field, (salt, value) in personal.items()
         }
-    text = audit_chain.salted(body)
-    head.seq, head.hash, head.last_at = (
+    text = audit_chain.make_entry_body(body)
+    head.seq, head.hash, head.created_at = (
         seq,
-        audit_chain.link(head.hash or audit_chain.GENESIS_HASH, audit_chain.hash_entry(text)),
-        at,
+        audit_chain.compute_chain_hash(head.hash or audit_chain.GENESIS_HASH, audit_chain.hash_entry(text)),
+        now,
     )
     session.defer(
         _INSERT_ENTRY,
         {
             "group_id": group_id,
             "seq": seq,
-            "created_at": at,
-            "actor": by,
+            "created_at": now,
+            "actor": actor,
             "kind": kind,
             "subject": subject,
             "body": text,
@@ -165,38 +168,39 @@ def append_entry(
     )
     for field, (salt, value) in (personal or {}).items():
         session.defer(
-            _INSERT_OPENING, {"group_id": group_id, "seq": seq, "field": field, "salt": salt, "value": value}
+            _INSERT_PERSONAL_VALUE,
+            {"group_id": group_id, "seq": seq, "field": field, "salt": salt, "value": value},
         )
-    session.at_end((append_entry, group_id), lambda: _move_head(session, group_id, head))
-    if kind in pinned_card.SHOWN or kind.startswith("action."):
-        pinned_card.refresh(session, group_id)
+    session.defer_call((append_entry, group_id), lambda: _update_head(session, group_id, head))
+    if kind in pinned_card.REFRESHING_KINDS or kind.startswith("action."):
+        pinned_card.refresh_pinned_card(session, group_id)
     elif kind.startswith("objection."):
         pinned_card.refresh_agenda(session, group_id)
     if kind.startswith("decision."):
-        webhooks.compare_soon(session, group_id, subject, at)
+        webhooks.schedule_comparison(session, group_id, subject, now)
     return seq
 
 
-def _move_head(session: Session, group_id: int, head: _Head) -> None:
+def _update_head(session: Session, group_id: int, head: _Head) -> None:
     session.exec(
-        _MOVE_HEAD,
-        params={"group": group_id, "to_seq": head.seq, "to_hash": head.hash, "to_at": head.last_at},
+        _UPDATE_HEAD,
+        params={"group": group_id, "to_seq": head.seq, "to_hash": head.hash, "to_at": head.created_at},
     )
 
 
-def last_at(session: Session, group_id: int) -> datetime | None:
+def find_batch_entry_time(session: Session, group_id: int) -> datetime | None:
     """Return the time of the group's last entry in this batch, or None if the batch has none."""
-    head: _Head | None = session.shared.get(append_entry, {}).get(group_id)
-    return head.last_at if head else None
+    head: _Head | None = session.batch_state.get(append_entry, {}).get(group_id)
+    return head.created_at if head else None
 
 
-def newest(session: Session) -> tuple[int, int, str, datetime] | None:
+def find_batch_head(session: Session) -> tuple[int, int, str, datetime] | None:
     """Return the group id, number, hash and time of the last entry of one group in this batch."""
-    heads: dict[int, _Head] = session.shared.get(append_entry, {})
-    return next(((group_id, head.seq, head.hash, head.last_at) for group_id, head in heads.items()), None)
+    heads: dict[int, _Head] = session.batch_state.get(append_entry, {})
+    return next(((group_id, head.seq, head.hash, head.created_at) for group_id, head in heads.items()), None)
 
 
-class CallLike(Protocol):
+class AuditContext(Protocol):
     """The part of a `CommandContext` that `log_event` uses."""
 
     @property
@@ -224,15 +228,15 @@ class HasShortId(Protocol):
         """The id of its group."""
 
     @property
-    def short(self) -> str:
+    def short_id(self) -> str:
         """The id that people type, such as "P-3"."""
 
 
-class NewEntity(NamedTuple):
+class AuditSubject(NamedTuple):
     """The subject of an entry that has no stored row."""
 
     group_id: int
-    short: str
+    short_id: str
 
 
 FOR_MEMBERS = "members"
@@ -244,13 +248,13 @@ CALLER = 0
 
 
 def log_event(
-    ctx: CallLike,
+    ctx: AuditContext,
     kind: str,
-    about: HasShortId,
+    entity: HasShortId,
     facts: Mapping[str, AuditValue] | None = None,
     *,
-    by: int | None = CALLER,
-    members: Mapping[str, AuditValue] | None = None,
+    actor: int | None = CALLER,
+    member_facts: Mapping[str, AuditValue] | None = None,
     **texts: str,
 ) -> int:
     """Append an entry about an entity, and return its number.
@@ -259,35 +263,47 @@ def log_event(
     wrote. They are stored beside the entry as personal values, and so are `member_facts`, which only
     members may read.
     """
-    if by == CALLER:
-        by = ctx.membership_or_none.number if ctx.membership_or_none else None
-    if members:
-        texts[FOR_MEMBERS] = audit_chain.canonical(members)
+    if actor == CALLER:
+        actor = ctx.membership_or_none.number if ctx.membership_or_none else None
+    if member_facts:
+        texts[FOR_MEMBERS] = audit_chain.to_canonical_json(member_facts)
     personal = {field: (ctx.generate_key(), text) for field, text in texts.items() if text}
     return append_entry(
-        ctx.tx, about.group_id, kind, ctx.now, by=by, subject=about.short, facts=facts, personal=personal
+        ctx.tx,
+        entity.group_id,
+        kind,
+        ctx.now,
+        actor=actor,
+        subject=entity.short_id,
+        facts=facts,
+        personal=personal,
     )
 
 
 # Reading
 
 
-def done(
-    session: Session, group_id: int, seat: Membership, kinds: tuple[str, ...], since: datetime, at: datetime
+def count_recent_entries(
+    session: Session,
+    group_id: int,
+    membership: Membership,
+    kinds: tuple[str, ...],
+    since: datetime,
+    now: datetime,
 ) -> tuple[int, bool]:
     """Count a member's entries of the given kinds from `since` on, and return whether they are still new at `now`."""
     entry_count = select(func.count()).where(
         AuditEntry.group_id == group_id,
-        AuditEntry.by == seat.number,
-        AuditEntry.at >= since,
+        AuditEntry.actor == membership.number,
+        AuditEntry.created_at >= since,
         col(AuditEntry.kind).in_(kinds),
     )
-    is_recent = sa.exists().where(MEMBERSHIP.c.id == seat.id, is_new(at - NEW_MEMBER_PERIOD))
+    is_recent = sa.exists().where(MEMBERSHIP.c.id == membership.id, is_new_member(now - NEW_MEMBER_PERIOD))
     count, is_still_new = session.exec(sa.select(entry_count.scalar_subquery(), is_recent)).one()
     return count, is_still_new
 
 
-def entries(session: Session, group_id: int, after: int = 0) -> Iterator[AuditEntry]:
+def iter_entries(session: Session, group_id: int, after: int = 0) -> Iterator[AuditEntry]:
     """Yield the entries whose number is above `after`, oldest first."""
     query = (
         select(AuditEntry)
@@ -298,78 +314,78 @@ def entries(session: Session, group_id: int, after: int = 0) -> Iterator[AuditEn
         yield from rows.yield_per(BATCH_SIZE)
 
 
-def latest(
-    session: Session, group_id: int, about: str = "", before: int = 2**31 - 1, most: int = 10
+def list_latest(
+    session: Session, group_id: int, short_id: str = "", before: int = 2**31 - 1, limit: int = 10
 ) -> list[AuditEntry]:
     """List the entries whose number is below `before`, newest first. `short_id` limits them to one short id."""
     query = select(AuditEntry).where(AuditEntry.group_id == group_id, AuditEntry.seq < before)
-    if about:
-        query = query.where(AuditEntry.subject == about)
-    return list(session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(most)))
+    if short_id:
+        query = query.where(AuditEntry.subject == short_id)
+    return list(session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(limit)))
 
 
-def between(session: Session, group_id: int, after: int, before: int, most: int) -> list[AuditEntry]:
+def list_between(session: Session, group_id: int, after: int, before: int, limit: int) -> list[AuditEntry]:
     """List the entries strictly between two numbers, oldest first. Votes are left out: there may be thousands."""
     is_vote = col(AuditEntry.kind).startswith("ballot.")
     query = select(AuditEntry).where(
         AuditEntry.group_id == group_id, AuditEntry.seq > after, AuditEntry.seq < before, ~is_vote
     )
-    return list(session.exec(query.order_by(col(AuditEntry.seq)).limit(most)))
+    return list(session.exec(query.order_by(col(AuditEntry.seq)).limit(limit)))
 
 
-def latest_of_kind(session: Session, group_id: int, about: str, kind: str) -> AuditEntry | None:
+def find_latest_of_kind(session: Session, group_id: int, short_id: str, kind: str) -> AuditEntry | None:
     """Return the newest entry of a kind about a short id."""
     query = select(AuditEntry).where(
-        AuditEntry.group_id == group_id, AuditEntry.subject == about, AuditEntry.kind == kind
+        AuditEntry.group_id == group_id, AuditEntry.subject == short_id, AuditEntry.kind == kind
     )
     return session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(1)).first()
 
 
-def last_actor(session: Session, group_id: int, about: str) -> int:
+def get_last_actor(session: Session, group_id: int, short_id: str) -> int:
     """Return the number of the participant who last acted on a short id. There must be one."""
     query = select(AuditEntry).where(
-        AuditEntry.group_id == group_id, AuditEntry.subject == about, col(AuditEntry.by).is_not(None)
+        AuditEntry.group_id == group_id, AuditEntry.subject == short_id, col(AuditEntry.actor).is_not(None)
     )
     entry = session.exec(query.order_by(col(AuditEntry.seq).desc()).limit(1)).one()
-    assert entry.by is not None
-    return entry.by
+    assert entry.actor is not None
+    return entry.actor
 
 
-def happened_since(session: Session, group_id: int, kind: str, since: datetime) -> int:
+def count_system_entries(session: Session, group_id: int, kind: str, since: datetime) -> int:
     """Count the system's entries of a kind after a given time."""
     query = select(func.count()).where(
         AuditEntry.group_id == group_id,
-        col(AuditEntry.by).is_(None),
-        AuditEntry.at > since,
+        col(AuditEntry.actor).is_(None),
+        AuditEntry.created_at > since,
         AuditEntry.kind == kind,
     )
     return session.exec(query).one()
 
 
-def by_hash(session: Session, group_id: int, hash: str) -> AuditEntry | None:
+def find_by_hash(session: Session, group_id: int, hash: str) -> AuditEntry | None:
     """Return the group's entry with this hash."""
     return session.exec(
         select(AuditEntry).where(AuditEntry.group_id == group_id, AuditEntry.hash == hash).limit(1)
     ).first()
 
 
-def hash_of(session: Session, group_id: int, seq: int) -> str | None:
+def find_hash(session: Session, group_id: int, seq: int) -> str | None:
     """Return the stored hash of an entry."""
     return session.exec(
         select(AuditEntry.hash).where(AuditEntry.group_id == group_id, AuditEntry.seq == seq)
     ).first()
 
 
-def hidden(session: Session, group_id: int, public_from: datetime) -> set[str]:
+def get_private_short_ids(session: Session, group_id: int, public_from: datetime) -> set[str]:
     """Return the short ids of what existed before the group became public, and of what later resulted from it."""
     earlier = select(AuditEntry.subject).where(
-        AuditEntry.group_id == group_id, AuditEntry.at < public_from, AuditEntry.subject != ""
+        AuditEntry.group_id == group_id, AuditEntry.created_at < public_from, AuditEntry.subject != ""
     )
     private = set(session.exec(earlier.distinct()))
     # Quotes within texts are escaped, so this matches only a real JSON key.
     names_poll = col(AuditEntry.body).contains('"poll":"')
     later = select(AuditEntry).where(
-        AuditEntry.group_id == group_id, AuditEntry.at >= public_from, names_poll
+        AuditEntry.group_id == group_id, AuditEntry.created_at >= public_from, names_poll
     )
     for entry in session.exec(later.order_by(col(AuditEntry.seq))):
         if json.loads(entry.body)["facts"].get("poll") in private:
@@ -379,19 +395,19 @@ def hidden(session: Session, group_id: int, public_from: datetime) -> set[str]:
 
 def get_head(session: Session, group_id: int) -> tuple[int, str]:
     """Return the number of a group's entries and the hash of the last."""
-    query = sa.select(GROUP.c.seq, GROUP.c.hash).where(GROUP.c.id == group_id)
+    query = sa.select(GROUP.c.audit_seq, GROUP.c.audit_hash).where(GROUP.c.id == group_id)
     count, last_hash = session.exec(query).one()
     return count, last_hash or audit_chain.GENESIS_HASH
 
 
-def name_of(session: Session, group_id: int, participant: int) -> str | None:
+def find_participant_name(session: Session, group_id: int, participant: int) -> str | None:
     """Return a participant's latest name, which is empty once they are erased."""
     theirs = MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.number == participant
     query = sa.select(MEMBERSHIP.c.name).where(*theirs).order_by(MEMBERSHIP.c.id.desc()).limit(1)
     return session.scalars(query).first()
 
 
-def names(session: Session, group_id: int) -> dict[int, str]:
+def get_participant_names(session: Session, group_id: int) -> dict[int, str]:
     """Return the participants' latest names by number. A name is empty once its participant is erased."""
     query = (
         sa.select(MEMBERSHIP.c.number, MEMBERSHIP.c.name)
@@ -403,7 +419,7 @@ def names(session: Session, group_id: int) -> dict[int, str]:
 
 # Personal values
 
-_opening = OPENING.alias()
+_VALUE = PERSONAL_VALUE.alias()
 
 
 def personal_text_column(
@@ -411,8 +427,8 @@ def personal_text_column(
 ) -> sa.ColumnElement[str]:
     """Build a column with a personal value of an entry, for another query. It is empty once erased."""
     text = (
-        sa.select(_opening.c.value)
-        .where(_opening.c.group_id == group, _opening.c.seq == seq, _opening.c.field == field)
+        sa.select(_VALUE.c.value)
+        .where(_VALUE.c.group_id == group, _VALUE.c.seq == seq, _VALUE.c.field == field)
         .correlate(group.table)
         .scalar_subquery()
     )
@@ -421,13 +437,13 @@ def personal_text_column(
 
 def find_personal_value(session: Session, group_id: int, seq: int, field: str) -> str | None:
     """Return a personal value of an entry, or None once it is erased."""
-    query = select(OpeningRow.value).where(
-        OpeningRow.group_id == group_id, OpeningRow.seq == seq, OpeningRow.field == field
+    query = select(PersonalValueRow.value).where(
+        PersonalValueRow.group_id == group_id, PersonalValueRow.seq == seq, PersonalValueRow.field == field
     )
     return session.exec(query).first()
 
 
-class Opening(NamedTuple):
+class PersonalValue(NamedTuple):
     """A personal value, and the body of the entry that holds its hash."""
 
     seq: int
@@ -437,11 +453,21 @@ class Opening(NamedTuple):
     body: str
 
 
-def openings(session: Session, group_id: int, after: int = 0) -> Iterator[Opening]:
+def iter_personal_values(session: Session, group_id: int, after: int = 0) -> Iterator[PersonalValue]:
     """Yield the remaining personal values of the entries whose number is above `after`, oldest first."""
-    entry = (ENTRY.c.group_id == OPENING.c.group_id) & (ENTRY.c.seq == OPENING.c.seq)
-    columns = (OPENING.c.seq, OPENING.c.field, OPENING.c.salt, OPENING.c.value, ENTRY.c.body)
-    query = sa.select(*columns).join_from(OPENING, ENTRY, entry)
-    statement = query.where(OPENING.c.group_id == group_id, OPENING.c.seq > after).order_by(OPENING.c.seq)
+    entry = (AUDIT_ENTRY.c.group_id == PERSONAL_VALUE.c.group_id) & (
+        AUDIT_ENTRY.c.seq == PERSONAL_VALUE.c.seq
+    )
+    columns = (
+        PERSONAL_VALUE.c.seq,
+        PERSONAL_VALUE.c.field,
+        PERSONAL_VALUE.c.salt,
+        PERSONAL_VALUE.c.value,
+        AUDIT_ENTRY.c.body,
+    )
+    query = sa.select(*columns).join_from(PERSONAL_VALUE, AUDIT_ENTRY, entry)
+    statement = query.where(PERSONAL_VALUE.c.group_id == group_id, PERSONAL_VALUE.c.seq > after).order_by(
+        PERSONAL_VALUE.c.seq
+    )
     with session.exec(statement) as rows:  # Closes the cursor even if the caller stops early.
-        yield from (Opening(*row) for row in rows)
+        yield from (PersonalValue(*row) for row in rows)

@@ -12,14 +12,22 @@ from sqlmodel import Field, col, select
 
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.db.base import Model, ReadModel, StoredText, datetime_column, enum, personal_column, table
+from storage.db.base import (
+    Model,
+    ReadModel,
+    StoredText,
+    datetime_column,
+    enum_column,
+    get_table,
+    personal_column,
+)
 from storage.db.session import Session
-from storage.groups.tables import MEMBERSHIP, in_own_groups, is_in_own_group, is_present
+from storage.groups.tables import MEMBERSHIP, is_active_membership, is_in_own_group, select_in_own_groups
 from storage.members.memberships import name_column
-from storage.polls.purpose import Purpose
+from storage.polls.purpose import PollPurpose
 
-CALL: Final = "names"
-VOTE: Final = "election"
+NOMINATION_PURPOSE: Final = "names"
+ELECTION_PURPOSE: Final = "election"
 """The purposes of its polls."""
 
 
@@ -33,14 +41,14 @@ class Election(Model, table=True):
     key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     role: StoredText
-    places: int
-    until: datetime = datetime_column()
+    seats: int
+    term_ends_at: datetime = datetime_column()
     """The last day of the terms that it gives."""
-    per_organisation: int
+    affiliation_limit: int
     """The affiliation limit, or 0 for none."""
 
     @property
-    def gives(self) -> Role:
+    def awarded_role(self) -> Role:
         """The role that the winners receive."""
         return Role(self.role)
 
@@ -50,18 +58,18 @@ class CandidateStatus(StrEnum):
 
     NONE = ""
     """They are not a candidate: their term is at stake, or they have been nominated."""
-    STANDS = "stands"
+    STANDING = "stands"
     WITHDREW = "withdrew"
     ELECTED = "elected"
-    ASKED = "asked"
+    OFFERED = "asked"
     """They have been offered a vacant seat."""
     DECLINED = "declined"
     """They declined a nomination or a vacant seat, or did not answer the offer in time."""
-    FOLLOWED = "followed"
+    SUCCEEDED = "followed"
     """They filled a vacant seat."""
 
 
-class Limit(StrEnum):
+class SeatLimitKind(StrEnum):
     """What limits the number of seats."""
 
     AFFILIATION = "affiliation"
@@ -74,17 +82,17 @@ class CandidateBase(Model):
     election_id: int = Field(foreign_key="election.id", primary_key=True)
     participant: int = personal_column(Text("elections in which you stood"), kept=True, primary_key=True)
     group_id: int = Field(index=True)
-    at: datetime = datetime_column()
-    stage: CandidateStatus = enum(CandidateStatus, default=CandidateStatus.NONE)
+    entered_at: datetime = datetime_column()
+    status: CandidateStatus = enum_column(CandidateStatus, default=CandidateStatus.NONE)
     statement: str = personal_column(default="")
-    organisation: str = personal_column(default="")
+    organization: str = personal_column(default="")
     term: int = 0
     """Which consecutive term it would be."""
     option: int = 0
     """Their number on the ballot, from 1, or 0 if they are not on it."""
     rank: int = 0
     """Their rank in the result, from 1, or 0. Tied candidates who were not elected share a rank."""
-    has_place: bool = False
+    has_seat: bool = False
     """Whether they won a seat in this election that has not passed to a successor."""
     term_ended: bool = False
     at_stake: bool = False
@@ -111,18 +119,18 @@ class Candidate(CandidateBase, ReadModel):
     """Their present role, or empty if they are no longer in the group."""
 
     @property
-    def stands(self) -> bool:
+    def is_standing(self) -> bool:
         """Whether they are a candidate and still in the group."""
-        return self.stage == CandidateStatus.STANDS and bool(self.role)
+        return self.status == CandidateStatus.STANDING and bool(self.role)
 
     @property
     def is_nominated(self) -> bool:
         """Whether they have been nominated and have not answered."""
-        return self.stage == CandidateStatus.NONE and bool(self.nomination_seq)
+        return self.status == CandidateStatus.NONE and bool(self.nomination_seq)
 
 
-ELECTION, CANDIDATE = table(Election), table(CandidateRow)
-ANY = in_own_groups(ELECTION)
+ELECTION, CANDIDATE = get_table(Election), get_table(CandidateRow)
+INBOX_QUERY = select_in_own_groups(ELECTION)
 """The inbox query for elections in the person's groups."""
 
 
@@ -131,15 +139,15 @@ def get_by_key(session: Session, key: str) -> Election:
     return session.exec(select(Election).where(Election.key == key)).one()
 
 
-def current(session: Session, group_id: int, at: datetime) -> list[Election]:
+def list_current(session: Session, group_id: int, now: datetime) -> list[Election]:
     """List a group's elections whose terms of office have not expired."""
-    query = select(Election).where(Election.group_id == group_id, Election.until > at)
+    query = select(Election).where(Election.group_id == group_id, Election.term_ends_at > now)
     return list(session.exec(query))
 
 
-def current_for(session: Session, person_id: int, at: datetime) -> list[Election]:
+def list_current_for_person(session: Session, person_id: int, now: datetime) -> list[Election]:
     """List the elections whose terms of office have not expired, in all of a person's groups."""
-    query = select(Election).where(is_in_own_group(ELECTION, person_id), Election.until > at)
+    query = select(Election).where(is_in_own_group(ELECTION, person_id), Election.term_ends_at > now)
     return list(session.exec(query))
 
 
@@ -148,7 +156,7 @@ def list_candidates(session: Session, election_id: int) -> list[Candidate]:
     theirs = MEMBERSHIP.c.group_id == CANDIDATE.c.group_id, MEMBERSHIP.c.number == CANDIDATE.c.participant
     role = (
         sa.select(MEMBERSHIP.c.role)
-        .where(*theirs, is_present(MEMBERSHIP))
+        .where(*theirs, is_active_membership(MEMBERSHIP))
         .correlate(CANDIDATE)
         .scalar_subquery()
     )
@@ -157,15 +165,17 @@ def list_candidates(session: Session, election_id: int) -> list[Candidate]:
         CANDIDATE, name.label("name"), sa.func.coalesce(role, "", type_=sa.String).label("role")
     )
     statement = query.where(CANDIDATE.c.election_id == election_id).order_by(
-        CANDIDATE.c.at, CANDIDATE.c.participant
+        CANDIDATE.c.entered_at, CANDIDATE.c.participant
     )
     return [Candidate.model_validate(row) for row in session.exec(statement).all()]
 
 
-def list_candidates_for_poll(session: Session, poll: Purpose) -> list[Candidate]:
+def list_candidates_for_poll(session: Session, poll: PollPurpose) -> list[Candidate]:
     """List the candidates of the election that a poll belongs to, or nothing for other polls."""
     return (
-        list_candidates(session, get_by_key(session, poll.subject).id) if poll.purpose in (CALL, VOTE) else []
+        list_candidates(session, get_by_key(session, poll.subject).id)
+        if poll.purpose in (NOMINATION_PURPOSE, ELECTION_PURPOSE)
+        else []
     )
 
 
@@ -174,8 +184,8 @@ def has_offer(session: Session, group_id: int, number: int, now: datetime) -> bo
     query = (
         select(Election.id)
         .join(CandidateRow)
-        .where(Election.group_id == group_id, Election.until > now)
-        .where(CandidateRow.participant == number, CandidateRow.stage == CandidateStatus.ASKED)
+        .where(Election.group_id == group_id, Election.term_ends_at > now)
+        .where(CandidateRow.participant == number, CandidateRow.status == CandidateStatus.OFFERED)
     )
     return session.exec(query.limit(1)).first() is not None
 
@@ -183,34 +193,36 @@ def has_offer(session: Session, group_id: int, number: int, now: datetime) -> bo
 # Changes
 
 
-def add_candidate(session: Session, election: Election, participant: int, at: datetime) -> CandidateRow:
+def add_candidate(session: Session, election: Election, participant: int, now: datetime) -> CandidateRow:
     """Add a participant to an election, not yet as a standing candidate, and return the row."""
-    row = CandidateRow(election_id=election.id, group_id=election.group_id, participant=participant, at=at)
+    row = CandidateRow(
+        election_id=election.id, group_id=election.group_id, participant=participant, entered_at=now
+    )
     session.add(row)
     return row
 
 
-def to_change(session: Session, candidate: Candidate) -> CandidateRow:
+def edit_candidate(session: Session, candidate: Candidate) -> CandidateRow:
     """Return the row behind a candidate. The view stays as it was."""
     return session.get_one(CandidateRow, (candidate.election_id, candidate.participant))
 
 
-def settle_place(session: Session, group: int, number: int) -> None:
+def clear_held_seats(session: Session, group_id: int, number: int) -> None:
     """Stop treating a participant's elected seats as vacant, because they have a successor or a new term."""
-    theirs = col(CandidateRow.group_id) == group, col(CandidateRow.participant) == number
+    theirs = col(CandidateRow.group_id) == group_id, col(CandidateRow.participant) == number
     session.exec(sa.update(CandidateRow).where(*theirs).values(has_seat=False))
 
 
-def forfeit_vacancies(session: Session, group: int, number: int, role: str) -> None:
+def forfeit_vacancies(session: Session, group_id: int, number: int, role: str) -> None:
     """Stop offering vacant seats of an office to a runner-up who has since been voted out of it."""
     query = (
         select(CandidateRow)
         .join(Election)
-        .where(Election.group_id == group, Election.role == role, CandidateRow.participant == number)
+        .where(Election.group_id == group_id, Election.role == role, CandidateRow.participant == number)
         .where(
             CandidateRow.rank > 0,
-            col(CandidateRow.stage).in_([CandidateStatus.STANDS, CandidateStatus.ASKED]),
+            col(CandidateRow.status).in_([CandidateStatus.STANDING, CandidateStatus.OFFERED]),
         )
     )
     for candidate in session.exec(query).all():
-        candidate.stage = CandidateStatus.DECLINED
+        candidate.status = CandidateStatus.DECLINED

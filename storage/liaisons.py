@@ -14,23 +14,23 @@ from sqlmodel import Field, col, func, select
 
 from bot.frozen import frozen
 from bot.models.members import Group, GroupStatus
-from storage.db.base import ALWAYS, Model, ReadModel, StoredText, datetime_column, enum, table
+from storage.db.base import EPOCH, Model, ReadModel, StoredText, datetime_column, enum_column, get_table
 from storage.db.session import Session
-from storage.groups.subgroups import OtherGroup
-from storage.groups.tables import GROUP, IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, in_own_groups
+from storage.groups.subgroups import AddressableGroup
+from storage.groups.tables import GROUP, IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, select_in_own_groups
 from storage.members.people import GROUP_COLUMNS
 
 
-class RequestStatus(StrEnum):
+class LiaisonStatus(StrEnum):
     """The status of a liaison request."""
 
     OFFERED = "offered"
     """It is open to any related group."""
     WAITING = "waiting"
     RECEIVED = "received"
-    CONSIDERED = "considered"
+    CONSULTING = "considered"
     """The members are being consulted."""
-    UNDER_WAY = "under way"
+    IN_PROGRESS = "under way"
     ANSWERED = "answered"
     """The sender has not yet said whether the response is sufficient."""
     DISPUTED = "disputed"
@@ -41,65 +41,65 @@ class RequestStatus(StrEnum):
     """It was offered, and nobody claimed it in time."""
 
 
-class RequestBase(Model):
+class LiaisonRequestBase(Model):
     """The columns of a liaison request."""
 
     id: int = Field(default=None, primary_key=True)
     key: StoredText = Field(unique=True)
-    asker_id: int = Field(foreign_key="group.id")
+    sender_id: int = Field(foreign_key="group.id")
     text: StoredText
-    asked_at: datetime = datetime_column()
+    sent_at: datetime = datetime_column()
     is_offer: bool
-    state: RequestStatus = enum(RequestStatus)
-    holder_id: int
+    state: LiaisonStatus = enum_column(LiaisonStatus)
+    assigned_group_id: int
     """The group that is responsible for it now, or 0 while it is on offer."""
-    taken_by: int = 0
+    claimed_by: int = 0
     """The number of the member there who claimed the offer, or 0."""
     due_at: datetime = datetime_column()
 
     @property
-    def is_over(self) -> bool:
+    def is_finished(self) -> bool:
         """Whether it has reached a final status."""
         return self.state in (
-            RequestStatus.DONE,
-            RequestStatus.DECLINED,
-            RequestStatus.WITHDRAWN,
-            RequestStatus.LAPSED,
+            LiaisonStatus.DONE,
+            LiaisonStatus.DECLINED,
+            LiaisonStatus.WITHDRAWN,
+            LiaisonStatus.LAPSED,
         )
 
     @property
-    def owes_answer(self) -> bool:
+    def needs_response(self) -> bool:
         """Whether the group that holds it has yet to respond."""
-        return not self.is_over and self.state not in (RequestStatus.OFFERED, RequestStatus.ANSWERED)
+        return not self.is_finished and self.state not in (LiaisonStatus.OFFERED, LiaisonStatus.ANSWERED)
 
 
-class RequestRow(RequestBase, table=True):
+class LiaisonRequestRow(LiaisonRequestBase, table=True):
     """A liaison request."""
 
     __tablename__ = "liaison_request"
 
 
-class SideBase(Model):
+class LiaisonSideBase(Model):
     """The columns of a group's side of a request."""
 
     request_id: int = Field(foreign_key="liaison_request.id", primary_key=True)
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     number: int
-    from_id: int
+    from_group_id: int
     """The id of the group that sent or referred it to this one, or 0 for the sender."""
-    since: datetime = datetime_column()
-    is_advice: bool = False
+    received_at: datetime = datetime_column()
+    is_from_subgroup: bool = False
     """Whether it came from a subgroup, and therefore requires a response."""
-    is_unknown: bool = False
+    is_unsolicited: bool = False
     """Whether it came from an unrelated group and has not been taken up. Only members see it, without notification."""
-    left_at: int = 0
+    last_visible_event: int = 0
     """The id of the last event that this group may read after it declined or lost the request, or 0."""
     is_open: bool = True
     changed_at: datetime = datetime_column()
     """This and `is_open` are copied from the request so that they can be indexed."""
 
 
-class SideRow(SideBase, table=True):
+class LiaisonSideRow(LiaisonSideBase, table=True):
     """A group's side of a request."""
 
     __tablename__ = "liaison_side"
@@ -110,7 +110,7 @@ class SideRow(SideBase, table=True):
     )
 
 
-class Side(SideBase, ReadModel):
+class LiaisonSide(LiaisonSideBase, ReadModel):
     """A side with the name and visibility of its group."""
 
     name: str
@@ -118,50 +118,50 @@ class Side(SideBase, ReadModel):
     is_closed: bool
 
     @property
-    def short(self) -> str:
+    def short_id(self) -> str:
         """The id that people type in this group."""
         return f"Q-{self.number}"
 
-    def was_public(self, at: datetime) -> bool:
+    def was_public(self, as_of: datetime) -> bool:
         """Return whether the group was public at a given time."""
-        return self.public_from is not None and self.public_from <= at
+        return self.public_from is not None and self.public_from <= as_of
 
 
-class LiaisonRequest(RequestBase, ReadModel):
+class LiaisonRequest(LiaisonRequestBase, ReadModel):
     """A request as the group `group_id` sees it."""
 
     group_id: int
     number: int
-    from_id: int
-    since: datetime
-    is_advice: bool
-    is_unknown: bool
-    left_at: int
+    from_group_id: int
+    received_at: datetime
+    is_from_subgroup: bool
+    is_unsolicited: bool
+    last_visible_event: int
     is_open: bool
     changed_at: datetime
     is_public: bool
     """Whether the sender was public when it asked, and still is."""
-    zone: str
+    timezone: str
     """The time zone of the sender, in which due dates are meant."""
 
     @property
-    def short(self) -> str:
+    def short_id(self) -> str:
         """The id that people type in this group."""
         return f"Q-{self.number}"
 
-    def is_late(self, at: datetime) -> bool:
+    def is_overdue(self, now: datetime) -> bool:
         """Return whether a response is overdue at a given time."""
-        return self.is_open and self.owes_answer and self.due_at <= at
+        return self.is_open and self.needs_response and self.due_at <= now
 
 
-class OwnRequest(LiaisonRequest):
+class OwnLiaisonRequest(LiaisonRequest):
     """A request in one of a person's groups."""
 
-    is_theirs: bool
+    is_responsible: bool
     """Whether they facilitate in that group or have claimed the request."""
 
 
-class RequestEvent(Model, table=True):
+class LiaisonEvent(Model, table=True):
     """An action of the group `group_id` on a request. `to_group_id` is the group that holds the request afterwards."""
 
     __tablename__ = "liaison_event"
@@ -170,68 +170,76 @@ class RequestEvent(Model, table=True):
     request_id: int = Field(foreign_key="liaison_request.id", index=True)
     group_id: int
     kind: StoredText
-    to_id: int = 0
+    to_group_id: int = 0
     text: StoredText = ""
     poll_key: StoredText = ""
     """The key of the poll whose outcome is the response."""
     due_at: datetime = datetime_column()
-    at: datetime = datetime_column()
+    created_at: datetime = datetime_column()
 
 
 @frozen
-class Recipient:
+class LiaisonRecipient:
     """The recipient that was named for a request."""
 
-    other: OtherGroup | None
+    other: AddressableGroup | None
     """None for an offer to any related group."""
 
     @property
-    def typed(self) -> str:
+    def unique_name(self) -> str:
         """The recipient as people type it."""
-        return self.other.typed if self.other else "anybody"
+        return self.other.unique_name if self.other else "anybody"
 
 
-REQUEST, SIDE = table(RequestRow), table(SideRow)
-_ASKER = GROUP.alias("sender")
-_IS_PUBLIC = _ASKER.c.public_from.is_not(None) & (_ASKER.c.public_from <= REQUEST.c.asked_at)
+LIAISON_REQUEST, LIAISON_SIDE = get_table(LiaisonRequestRow), get_table(LiaisonSideRow)
+_SENDER = GROUP.alias("sender")
+_IS_PUBLIC = _SENDER.c.public_from.is_not(None) & (_SENDER.c.public_from <= LIAISON_REQUEST.c.sent_at)
 _REQUESTS = (
-    sa.select(REQUEST, *SIDE.c[1:], _IS_PUBLIC.label("is_public"), _ASKER.c.zone)
-    .join_from(SIDE, REQUEST, REQUEST.c.id == SIDE.c.request_id)
-    .join(_ASKER, _ASKER.c.id == REQUEST.c.asker_id)
+    sa.select(LIAISON_REQUEST, *LIAISON_SIDE.c[1:], _IS_PUBLIC.label("is_public"), _SENDER.c.timezone)
+    .join_from(LIAISON_SIDE, LIAISON_REQUEST, LIAISON_REQUEST.c.id == LIAISON_SIDE.c.request_id)
+    .join(_SENDER, _SENDER.c.id == LIAISON_REQUEST.c.sender_id)
 )
-WAITING = in_own_groups(SIDE)
+INBOX_QUERY = select_in_own_groups(LIAISON_SIDE)
 """The inbox query for requests in the person's groups."""
 
 
-def by_key(session: Session, group_id: int, key: str) -> LiaisonRequest | None:
+def find_by_key(session: Session, group_id: int, key: str) -> LiaisonRequest | None:
     """Return the request with this key as a group sees it, or None if the group is not involved."""
-    query = _REQUESTS.where(SIDE.c.group_id == group_id, REQUEST.c.key == key)
+    query = _REQUESTS.where(LIAISON_SIDE.c.group_id == group_id, LIAISON_REQUEST.c.key == key)
     row = session.exec(query).first()
     return LiaisonRequest.model_validate(row) if row else None
 
 
-def by_number(session: Session, group_id: int, number: int) -> LiaisonRequest | None:
+def find_by_number(session: Session, group_id: int, number: int) -> LiaisonRequest | None:
     """Return the request that has this number in a group, or None."""
-    query = _REQUESTS.where(SIDE.c.group_id == group_id, SIDE.c.number == number)
+    query = _REQUESTS.where(LIAISON_SIDE.c.group_id == group_id, LIAISON_SIDE.c.number == number)
     row = session.exec(query).first()
     return LiaisonRequest.model_validate(row) if row else None
 
 
-def of_asker(session: Session, key: str) -> LiaisonRequest | None:
+def find_as_sender(session: Session, key: str) -> LiaisonRequest | None:
     """Return the request with this key as its sender sees it, or None."""
-    query = _REQUESTS.where(SIDE.c.group_id == REQUEST.c.asker_id, REQUEST.c.key == key)
+    query = _REQUESTS.where(
+        LIAISON_SIDE.c.group_id == LIAISON_REQUEST.c.sender_id, LIAISON_REQUEST.c.key == key
+    )
     row = session.exec(query).first()
     return LiaisonRequest.model_validate(row) if row else None
 
 
 @cache
 def _select_listed(*, is_open: bool, public: bool) -> sa.Select[*tuple[Any, ...]]:
-    query = _REQUESTS.where(SIDE.c.group_id == sa.bindparam("group_id"), SIDE.c.is_open == is_open)
+    query = _REQUESTS.where(
+        LIAISON_SIDE.c.group_id == sa.bindparam("group_id"), LIAISON_SIDE.c.is_open == is_open
+    )
     if public:
-        query = query.where(_IS_PUBLIC, ~SIDE.c.is_unknown, SIDE.c.since >= sa.bindparam("public_since"))
+        query = query.where(
+            _IS_PUBLIC,
+            ~LIAISON_SIDE.c.is_unsolicited,
+            LIAISON_SIDE.c.received_at >= sa.bindparam("public_since"),
+        )
     if is_open:
-        query = query.order_by(REQUEST.c.state == RequestStatus.ANSWERED, REQUEST.c.due_at)
-    query = query.order_by(SIDE.c.changed_at.desc(), SIDE.c.number)
+        query = query.order_by(LIAISON_REQUEST.c.state == LiaisonStatus.ANSWERED, LIAISON_REQUEST.c.due_at)
+    query = query.order_by(LIAISON_SIDE.c.changed_at.desc(), LIAISON_SIDE.c.number)
     return query.limit(sa.bindparam("limit")).offset(sa.bindparam("offset"))
 
 
@@ -239,9 +247,9 @@ def list_requests(
     session: Session,
     group_id: int,
     is_open: bool,
-    most: int,
-    skip: int = 0,
-    public_since: datetime = ALWAYS,
+    limit: int,
+    offset: int = 0,
+    public_since: datetime = EPOCH,
     public: bool = False,
 ) -> list[LiaisonRequest]:
     """List a group's open or closed requests.
@@ -251,53 +259,60 @@ def list_requests(
     listed.
     """
     query = _select_listed(is_open=is_open, public=public)
-    params = {"group_id": group_id, "public_since": public_since, "limit": most, "offset": skip}
+    params = {"group_id": group_id, "public_since": public_since, "limit": limit, "offset": offset}
     return [LiaisonRequest.model_validate(row) for row in session.exec(query, params=params).all()]
 
 
-def asked_since(session: Session, group_id: int, changed_after: datetime) -> list[LiaisonRequest]:
+def list_sent_since(session: Session, group_id: int, changed_after: datetime) -> list[LiaisonRequest]:
     """List the requests that a group has sent and that changed after a given time."""
-    either = SIDE.c.is_open.in_([True, False])  # Lets the database use `ix_liaison_side_open`.
-    own = SIDE.c.group_id == group_id, REQUEST.c.asker_id == group_id
-    query = _REQUESTS.where(*own, either, SIDE.c.changed_at > changed_after).order_by(SIDE.c.number)
+    either = LIAISON_SIDE.c.is_open.in_([True, False])  # Lets the database use `ix_liaison_side_open`.
+    own = LIAISON_SIDE.c.group_id == group_id, LIAISON_REQUEST.c.sender_id == group_id
+    query = _REQUESTS.where(*own, either, LIAISON_SIDE.c.changed_at > changed_after).order_by(
+        LIAISON_SIDE.c.number
+    )
     return [LiaisonRequest.model_validate(row) for row in session.exec(query).all()]
 
 
-def for_person(
-    session: Session, person_id: int, is_open: bool, changed_after: datetime = ALWAYS
-) -> list[OwnRequest]:
+def list_for_person(
+    session: Session, person_id: int, is_open: bool, changed_after: datetime = EPOCH
+) -> list[OwnLiaisonRequest]:
     """List the open or closed requests in all of a person's groups, by due date."""
-    has_claimed = (REQUEST.c.holder_id == MEMBERSHIP.c.group_id) & (REQUEST.c.taken_by == MEMBERSHIP.c.number)
+    has_claimed = (LIAISON_REQUEST.c.assigned_group_id == MEMBERSHIP.c.group_id) & (
+        LIAISON_REQUEST.c.claimed_by == MEMBERSHIP.c.number
+    )
     is_responsible = sa.func.coalesce(IS_FACILITATOR | has_claimed, sa.false(), type_=sa.Boolean)
     query = _REQUESTS.add_columns(is_responsible.label("is_responsible"))
-    query = query.join(MEMBERSHIP, MEMBERSHIP.c.group_id == SIDE.c.group_id).where(
+    query = query.join(MEMBERSHIP, MEMBERSHIP.c.group_id == LIAISON_SIDE.c.group_id).where(
         MEMBERSHIP.c.person_id == person_id, IS_ACTIVE
     )
-    statement = query.where(SIDE.c.is_open == is_open, SIDE.c.changed_at > changed_after).order_by(
-        REQUEST.c.due_at
-    )
-    return [OwnRequest.model_validate(row) for row in session.exec(statement).all()]
+    statement = query.where(
+        LIAISON_SIDE.c.is_open == is_open, LIAISON_SIDE.c.changed_at > changed_after
+    ).order_by(LIAISON_REQUEST.c.due_at)
+    return [OwnLiaisonRequest.model_validate(row) for row in session.exec(statement).all()]
 
 
-_IS_GROUP_CLOSED = GROUP.c.stage == GroupStatus.CLOSED
+_IS_GROUP_CLOSED = GROUP.c.status == GroupStatus.CLOSED
 _SIDES = (
-    sa.select(SIDE, GROUP.c.name, GROUP.c.public_from, _IS_GROUP_CLOSED.label("is_closed"))
-    .join(GROUP, GROUP.c.id == SIDE.c.group_id)
-    .where(SIDE.c.request_id == sa.bindparam("request_id"))
-    .order_by(SIDE.c.group_id)
+    sa.select(LIAISON_SIDE, GROUP.c.name, GROUP.c.public_from, _IS_GROUP_CLOSED.label("is_closed"))
+    .join(GROUP, GROUP.c.id == LIAISON_SIDE.c.group_id)
+    .where(LIAISON_SIDE.c.request_id == sa.bindparam("request_id"))
+    .order_by(LIAISON_SIDE.c.group_id)
 )
 
 
-def sides(session: Session, request_id: int) -> list[Side]:
+def list_sides(session: Session, request_id: int) -> list[LiaisonSide]:
     """List the sides of a request, by group id."""
-    return [Side.model_validate(row) for row in session.exec(_SIDES, params={"request_id": request_id}).all()]
+    return [
+        LiaisonSide.model_validate(row)
+        for row in session.exec(_SIDES, params={"request_id": request_id}).all()
+    ]
 
 
-def steps(session: Session, request_id: int) -> list[RequestEvent]:
+def list_events(session: Session, request_id: int) -> list[LiaisonEvent]:
     """List the history of a request, oldest first."""
     return list(
         session.exec(
-            select(RequestEvent).where(RequestEvent.request_id == request_id).order_by(col(RequestEvent.id))
+            select(LiaisonEvent).where(LiaisonEvent.request_id == request_id).order_by(col(LiaisonEvent.id))
         )
     )
 
@@ -305,33 +320,44 @@ def steps(session: Session, request_id: int) -> list[RequestEvent]:
 # Between two groups
 
 
-def given(session: Session, by: int, to: int, most: int) -> list[LiaisonRequest]:
+def list_between_groups(
+    session: Session, from_group_id: int, to_group_id: int, limit: int
+) -> list[LiaisonRequest]:
     """List the requests that one group sent or referred to another, newest first, as the recipient sees them."""
-    query = _REQUESTS.where(SIDE.c.from_id == by, SIDE.c.group_id == to)
-    statement = query.order_by(SIDE.c.since.desc(), SIDE.c.number.desc()).limit(most)
+    query = _REQUESTS.where(
+        LIAISON_SIDE.c.from_group_id == from_group_id, LIAISON_SIDE.c.group_id == to_group_id
+    )
+    statement = query.order_by(LIAISON_SIDE.c.received_at.desc(), LIAISON_SIDE.c.number.desc()).limit(limit)
     return [LiaisonRequest.model_validate(row) for row in session.exec(statement).all()]
 
 
-def untouched(session: Session, by: int, to: int) -> int:
+def count_unclaimed(session: Session, from_group_id: int, to_group_id: int) -> int:
     """Count the requests from one group that another has not taken up yet."""
-    theirs = SIDE.c.from_id == by, SIDE.c.group_id == to, SIDE.c.is_open, REQUEST.c.holder_id == to
-    is_waiting = REQUEST.c.state == RequestStatus.WAITING
-    query = sa.select(sa.func.count()).join_from(SIDE, REQUEST).where(*theirs, is_waiting)
+    theirs = (
+        LIAISON_SIDE.c.from_group_id == from_group_id,
+        LIAISON_SIDE.c.group_id == to_group_id,
+        LIAISON_SIDE.c.is_open,
+        LIAISON_REQUEST.c.assigned_group_id == to_group_id,
+    )
+    is_waiting = LIAISON_REQUEST.c.state == LiaisonStatus.WAITING
+    query = sa.select(sa.func.count()).join_from(LIAISON_SIDE, LIAISON_REQUEST).where(*theirs, is_waiting)
     return session.scalars(query).one()
 
 
-def from_strangers(session: Session, group_id: int, since: datetime) -> int:
+def count_unsolicited(session: Session, group_id: int, since: datetime) -> int:
     """Count the requests from unrelated groups that arrived after `since` and have not been taken up."""
     query = select(func.count()).where(
-        SideRow.group_id == group_id, SideRow.is_unknown, SideRow.since > since
+        LiaisonSideRow.group_id == group_id, LiaisonSideRow.is_unsolicited, LiaisonSideRow.received_at > since
     )
     return session.exec(query).one()
 
 
-def partners(session: Session, group_id: int) -> list[Group]:
+def list_partner_groups(session: Session, group_id: int) -> list[Group]:
     """List the active groups that this group has sent a request to, or whose request it has accepted."""
-    recipients = sa.select(SIDE.c.group_id).where(SIDE.c.from_id == group_id)
-    senders = sa.select(SIDE.c.from_id).where(SIDE.c.group_id == group_id, ~SIDE.c.is_unknown)
-    conditions = GROUP.c.id.in_(sa.union(recipients, senders)), GROUP.c.stage != GroupStatus.CLOSED.value
-    query = sa.select(*GROUP_COLUMNS).where(*conditions).order_by(GROUP.c.folded, GROUP.c.id)
+    recipients = sa.select(LIAISON_SIDE.c.group_id).where(LIAISON_SIDE.c.from_group_id == group_id)
+    senders = sa.select(LIAISON_SIDE.c.from_group_id).where(
+        LIAISON_SIDE.c.group_id == group_id, ~LIAISON_SIDE.c.is_unsolicited
+    )
+    conditions = GROUP.c.id.in_(sa.union(recipients, senders)), GROUP.c.status != GroupStatus.CLOSED.value
+    query = sa.select(*GROUP_COLUMNS).where(*conditions).order_by(GROUP.c.normalized_name, GROUP.c.id)
     return [Group(*row) for row in session.exec(query).all()]

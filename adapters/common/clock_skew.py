@@ -11,11 +11,11 @@ from aiohttp import ClientSession, TraceConfig, TraceRequestEndParams, TraceRequ
 
 from bot.ports import Clock
 
-_FRESH = timedelta(seconds=30)
+_MAX_RESPONSE_TIME = timedelta(seconds=30)
 """Slower responses are ignored, because the machine may have been suspended before they were read."""
 
 
-def hear_dates(trace: TraceConfig, clock: Clock) -> TraceConfig:
+def add_clock_skew_tracing(trace: TraceConfig, clock: Clock) -> TraceConfig:
     """Report the `Date` header of every traced response to the clock, and return `trace`."""
 
     async def on_request_start(
@@ -26,9 +26,9 @@ def hear_dates(trace: TraceConfig, clock: Clock) -> TraceConfig:
     async def on_request_end(
         session: ClientSession, context: SimpleNamespace, params: TraceRequestEndParams
     ) -> None:
-        if clock.now() - context.asked_at < _FRESH:
+        if clock.now() - context.asked_at < _MAX_RESPONSE_TIME:
             with suppress(ValueError):
-                clock.hears(parsedate_to_datetime(params.response.headers.get("Date", "")))
+                clock.observe_time(parsedate_to_datetime(params.response.headers.get("Date", "")))
 
     trace.on_request_start.append(on_request_start)
     trace.on_request_end.append(on_request_end)

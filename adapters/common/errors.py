@@ -5,21 +5,21 @@ from __future__ import annotations
 import logging
 
 from bot.blocks import Paragraph
-from bot.framework.error_replies import reference_of
+from bot.framework.error_replies import make_error_reference
 from bot.i18n import Text
 from bot.system import generate_key
 
 
 def log_error(
     log: logging.Logger,
-    what: str,
+    message: str,
     action: str,
     error: BaseException | None = None,
     level: int = logging.ERROR,
 ) -> str:
     """Log an error with its traceback, and return a new reference for it."""
-    reference = reference_of(generate_key())
-    log.log(level, "%s, reference %s", what, reference, exc_info=error, extra={"action": action})
+    reference = make_error_reference(generate_key())
+    log.log(level, "%s, reference %s", message, reference, exc_info=error, extra={"action": action})
     return reference
 
 

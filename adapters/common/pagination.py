@@ -12,14 +12,14 @@ from bot.i18n import Text
 
 MAX_PAGES: Final = 5
 """The maximum number of pages in one message."""
-FOLLOWS: Final = Text("More of it follows below.")
+CONTINUATION_NOTICE: Final = Text("More of it follows below.")
 """The note at the end of the first of several pages."""
-NOT_NEEDED: Final = Text("This part is no longer needed.")
+UNUSED_PAGE_NOTICE: Final = Text("This part is no longer needed.")
 """The text of a page that an edit has left empty. The page is kept because it may be needed again."""
 
 
 @contextmanager
-def partly_posted(elsewhere: bool = True) -> Iterator[None]:
+def guard_partial_post(is_outside_channel: bool = True) -> Iterator[None]:
     """Mark transient gateway errors as having an unknown outcome, once part of a message is posted.
 
     The next attempt then looks for the existing message instead of posting it again.
@@ -31,11 +31,11 @@ def partly_posted(elsewhere: bool = True) -> Iterator[None]:
     try:
         yield
     except GatewayError as error:
-        if elsewhere and not error.permanent:
-            error.fate = DeliveryOutcome.UNKNOWN
+        if is_outside_channel and not error.permanent:
+            error.outcome = DeliveryOutcome.UNKNOWN
         raise
 
 
-def following(ids: Mapping[int, str], first: int) -> tuple[str, ...]:
+def list_consecutive_page_ids(ids: Mapping[int, str], first: int) -> tuple[str, ...]:
     """List the ids of the pages numbered from `first` onwards, stopping at the first missing page."""
     return tuple(ids[page] for page in takewhile(ids.__contains__, count(first)))

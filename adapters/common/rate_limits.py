@@ -11,39 +11,39 @@ from typing import Any, Final
 
 from bot.ports import Clock
 
-_KNOWN: Final = 10_000
+_MAX_KEYS: Final = 10_000
 """Users or networks to track. The least recently added are evicted first."""
 _HOUR: Final = timedelta(hours=1)
-_SLOWLY: Final = ((300, timedelta(minutes=1)), (30, timedelta(seconds=2)))
+_THROTTLE_STEPS: Final = ((300, timedelta(minutes=1)), (30, timedelta(seconds=2)))
 """Pairs of a number of emails per hour, and the interval between emails from that number on."""
-MOST_WAITING: Final = 5000
+MAX_QUEUED_EMAILS: Final = 5000
 """Beyond this total, the newest email in the longest queue is dropped."""
 
-Send = Callable[[], Awaitable[None]]
+SendEmail = Callable[[], Awaitable[None]]
 
 
-class RateLimit:
+class RateLimiter:
     """A sliding-window rate limiter that allows `limit` events per key within `period`."""
 
-    def __init__(self, clock: Clock, most: int, within: timedelta) -> None:
-        self._clock, self._most, self._within = clock, most, within
-        self._done: dict[str, list[datetime]] = {}
+    def __init__(self, clock: Clock, limit: int, period: timedelta) -> None:
+        self._clock, self._limit, self._period = clock, limit, period
+        self._hits: dict[str, list[datetime]] = {}
 
-    def holds(self, who: str) -> bool:
+    def is_exhausted(self, key: str) -> bool:
         """Return whether the key has reached its limit for the current period."""
-        return len(self._lately(who)) >= self._most
+        return len(self._list_recent_hits(key)) >= self._limit
 
-    def count(self, who: str) -> None:
+    def record_hit(self, key: str) -> None:
         """Record one event for the key at the current time."""
-        self._done[who] = [*self._done.pop(who, ()), self._clock.now()][-self._most :]
-        _forget_oldest(self._done)
+        self._hits[key] = [*self._hits.pop(key, ()), self._clock.now()][-self._limit :]
+        _evict_oldest(self._hits)
 
-    def _lately(self, who: str) -> list[datetime]:
-        since = self._clock.now() - self._within
-        return [hit_at for hit_at in self._done.get(who, ()) if hit_at > since]
+    def _list_recent_hits(self, key: str) -> list[datetime]:
+        since = self._clock.now() - self._period
+        return [hit_at for hit_at in self._hits.get(key, ()) if hit_at > since]
 
 
-class Together:
+class JoinRequestTracker:
     """A record of the networks from which accounts asked to join.
 
     It helps to detect one person who uses several email addresses.
@@ -51,32 +51,32 @@ class Together:
 
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
-        self._from: dict[str, tuple[str, datetime]] = {}
+        self._requests: dict[str, tuple[str, datetime]] = {}
 
-    def note(self, account: str, network: str) -> None:
+    def record_request(self, account: str, network: str) -> None:
         """Record that an account asked to join from a network, unless the network is unknown."""
         if network:  # Clients behind an unconfigured proxy cannot be told apart.
-            self._from[account] = network, self._clock.now()
-            _forget_oldest(self._from)
+            self._requests[account] = network, self._clock.now()
+            _evict_oldest(self._requests)
 
-    def how_many(self, account: str) -> int:
+    def count_same_network(self, account: str) -> int:
         """Count the accounts that asked to join from this account's network in the last 24 hours.
 
         The count includes the account itself. It is 0 if the account's network is unknown.
         """
         since = self._clock.now() - 24 * _HOUR
-        own_network, _ = self._from.get(account, ("", since))
+        own_network, _ = self._requests.get(account, ("", since))
         return (
             sum(
                 network == own_network and requested_at > since
-                for network, requested_at in self._from.values()
+                for network, requested_at in self._requests.values()
             )
             if own_network
             else 0
         )
 
 
-class SlowMail:
+class EmailThrottle:
     """A per-network throttle for the emails that visitors request.
 
     Requests are delayed instead of rejected, because a whole workshop may share one connection. The more
@@ -85,51 +85,51 @@ class SlowMail:
 
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
-        self._leave: dict[str, deque[datetime]] = {}
-        self._lines: dict[str, deque[tuple[datetime, Send]]] = {}
+        self._send_times: dict[str, deque[datetime]] = {}
+        self._queues: dict[str, deque[tuple[datetime, SendEmail]]] = {}
         """The queued emails of each network, with their send times."""
-        self.hurry = asyncio.Event()
+        self.flushing = asyncio.Event()
         """While this is set, queued emails are sent without delay."""
 
-    def waits(self, network: str) -> timedelta:
+    def reserve_slot(self, network: str) -> timedelta:
         """Reserve the network's next send time, and return the delay until then."""
         now = self._clock.now()
         if not network:  # Clients behind an unconfigured proxy cannot be told apart.
             return timedelta(0)
-        times = self._leave[network] = self._leave.pop(network, deque(maxlen=_SLOWLY[0][0]))
-        _forget_oldest(self._leave)
+        times = self._send_times[network] = self._send_times.pop(network, deque(maxlen=_THROTTLE_STEPS[0][0]))
+        _evict_oldest(self._send_times)
         last = max(now, times[-1]) if times else now
         while times and times[0] <= last - _HOUR:
             times.popleft()
-        gap = next((gap for threshold, gap in _SLOWLY if len(times) + 1 >= threshold), timedelta(0))
+        gap = next((gap for threshold, gap in _THROTTLE_STEPS if len(times) + 1 >= threshold), timedelta(0))
         send_at = max(now, times[-1] + gap) if times else now
         times.append(send_at)
         return send_at - now
 
-    async def send(self, network: str, waits: timedelta, letter: Send) -> None:
+    async def send(self, network: str, delay: timedelta, send_email: SendEmail) -> None:
         """Queue an email to be sent after a delay.
 
         The first caller for a network sends until its queue is empty. Other callers return at once.
         """
-        is_first = network not in self._lines
-        queue = self._lines.setdefault(network, deque())
-        queue.append((self._clock.now() + waits, letter))
-        if sum(map(len, self._lines.values())) > MOST_WAITING:
-            max(self._lines.values(), key=len).pop()
+        is_first = network not in self._queues
+        queue = self._queues.setdefault(network, deque())
+        queue.append((self._clock.now() + delay, send_email))
+        if sum(map(len, self._queues.values())) > MAX_QUEUED_EMAILS:
+            max(self._queues.values(), key=len).pop()
         if not is_first:
             return
         try:
             while queue:
-                send_at, letter = queue.popleft()
+                send_at, send_email = queue.popleft()
                 with suppress(TimeoutError):
                     async with asyncio.timeout((send_at - self._clock.now()).total_seconds()):
-                        await self.hurry.wait()
-                await letter()
+                        await self.flushing.wait()
+                await send_email()
         finally:
-            del self._lines[network]
+            del self._queues[network]
 
 
-def _forget_oldest(known: dict[str, Any]) -> None:
+def _evict_oldest(entries: dict[str, Any]) -> None:
     """Remove the first-inserted entry if there are too many, in constant time."""
-    if len(known) > _KNOWN:
-        del known[next(iter(known))]
+    if len(entries) > _MAX_KEYS:
+        del entries[next(iter(entries))]

@@ -12,29 +12,29 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
 
-from adapters.console.layout import MARGIN, fold, indented
-from adapters.console.play import perform
-from adapters.console.script import Line, Passes, Presses, Says, parse_script
-from adapters.console.simulation import Build, Simulation, StepResult
+from adapters.console.layout import REPLY_INDENT, indent_text, wrap_text
+from adapters.console.play import run_script_line
+from adapters.console.script import ClickLine, CommandLine, ScriptLine, WaitLine, parse_script
+from adapters.console.simulation import AppFactory, Simulation, StepResult
 from adapters.console.users import ConsoleUsers
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, ShortDateTime, Text
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_short_date, format_text
-from bot.rendering.text_width import WIDTH, display_width, padded
+from bot.rendering.text_width import PAGE_WIDTH, display_width, pad_to_width
 from bot.system import VirtualClock
 
-SCRIPT = Path(__file__).with_name("demo.txt")
-START = datetime(2027, 3, 1, 9, 0, tzinfo=UTC)
-ME = "me"
+DEMO_SCRIPT_PATH = Path(__file__).with_name("demo.txt")
+DEMO_START_TIME = datetime(2027, 3, 1, 9, 0, tzinfo=UTC)
+REPLY_CHANNEL = "me"
 """The channel name with which an excerpt selects the private reply to a command."""
 
-READS = 110.0
+CHARACTERS_PER_SECOND = 110.0
 """The assumed reading speed."""
-LONGEST = 3.0
-BREATH = 0.3
+MAX_PAUSE_SECONDS = 3.0
+MIN_PAUSE_SECONDS = 0.3
 
-BOLD, PLAIN = "\x1b[1m", "\x1b[0m"
+ANSI_BOLD, ANSI_RESET = "\x1b[1m", "\x1b[0m"
 
 
 def _list_next_steps() -> list[tuple[Code, Text]]:
@@ -49,65 +49,65 @@ def _list_next_steps() -> list[tuple[Code, Text]]:
 
 
 @frozen
-class Pick:
+class Excerpt:
     """A selector for the paragraph of a channel's output that contains a phrase."""
 
     channel: str
-    words: str
+    phrase: str
 
-    def found_in(self, step: StepResult) -> str | None:
+    def find_paragraph(self, step: StepResult) -> str | None:
         """Return the first matching paragraph of the step's reply or newest posts, or None."""
-        texts = [step.text] if self.channel == ME else []
+        texts = [step.text] if self.channel == REPLY_CHANNEL else []
         texts += [post.text for post in reversed(step.posts) if post.channel == self.channel]
         paragraphs = [paragraph for text in texts for paragraph in text.split("\n\n")]
-        return next((paragraph for paragraph in paragraphs if self.words in paragraph), None)
+        return next((paragraph for paragraph in paragraphs if self.phrase in paragraph), None)
 
 
 @dataclass(slots=True)
-class Scene:
+class DemoScene:
     """One unit of the demo script: either narration, or a line to run."""
 
-    told: str = ""
-    line: Line | None = None
-    shown: bool = True
-    picks: list[Pick] = field(default_factory=list)
+    narration: str = ""
+    line: ScriptLine | None = None
+    is_shown: bool = True
+    excerpts: list[Excerpt] = field(default_factory=list)
     """The parts of the latest line's output to show."""
 
 
-def story(language: str) -> str:
+def load_demo_script(language: str) -> str:
     """Read the demo script in a language, falling back to English."""
-    translation = SCRIPT.with_name(f"demo.{language}.txt")
-    return (translation if translation.exists() else SCRIPT).read_text("utf-8")
+    translation = DEMO_SCRIPT_PATH.with_name(f"demo.{language}.txt")
+    return (translation if translation.exists() else DEMO_SCRIPT_PATH).read_text("utf-8")
 
 
-def scenes(text: str) -> list[Scene]:
+def parse_demo_script(text: str) -> list[DemoScene]:
     """Parse a demo script into scenes.
 
     Raises:
         ScriptSyntaxError: A line is invalid.
     """
-    parsed: list[Scene] = []
+    parsed: list[DemoScene] = []
     paragraph: list[str] = []
     for raw in text.split("\n"):
         if raw.startswith(">"):
             paragraph.append(raw[1:].strip())
             continue
         if paragraph:
-            parsed.append(Scene(told=" ".join(paragraph)))
+            parsed.append(DemoScene(narration=" ".join(paragraph)))
             paragraph = []
         if raw.startswith("?"):
             channel, _, phrase = raw[1:].partition("|")
-            parsed[-1].picks.append(Pick(channel.strip(), phrase.strip()))
+            parsed[-1].excerpts.append(Excerpt(channel.strip(), phrase.strip()))
         elif raw and not raw.startswith("#"):
             lines, errors = parse_script(raw.removeprefix("~"))
             if errors:
                 raise errors[0][1]
-            parsed.extend(Scene(line=line, shown=raw[0] != "~") for line in lines)
+            parsed.extend(DemoScene(line=line, is_shown=raw[0] != "~") for line in lines)
     return parsed
 
 
-async def show(
-    build: Build,
+async def run_demo(
+    build: AppFactory,
     clock: VirtualClock,
     write: Callable[[str], None],
     *,
@@ -127,59 +127,60 @@ async def show(
         language: The language of the script and the output.
         sleep: Waits for a number of seconds.
     """
-    simulation = Simulation(build, clock, callers=ConsoleUsers(locale=language))
-    narrator = _Teller(write, pauses, bold, UserLocale(language), sleep)
+    simulation = Simulation(build, clock, users=ConsoleUsers(locale=language))
+    narrator = _Narrator(write, pauses, bold, UserLocale(language), sleep)
     last_step: StepResult | None = None
     try:
         await simulation.open()
-        for scene in scenes(story(language)):
-            if scene.told:
-                await narrator.tells(scene.told)
+        for scene in parse_demo_script(load_demo_script(language)):
+            if scene.narration:
+                await narrator.show_narration(scene.narration)
             if scene.line is not None:
-                if isinstance(scene.line, Says | Presses) and scene.shown:
-                    await narrator.says(scene.line)
-                last_step = await perform(simulation, scene.line)
-                if isinstance(scene.line, Passes):
-                    await narrator.dates(last_step)
+                if isinstance(scene.line, CommandLine | ClickLine) and scene.is_shown:
+                    await narrator.show_input(scene.line)
+                last_step = await run_script_line(simulation, scene.line)
+                if isinstance(scene.line, WaitLine):
+                    await narrator.show_date(last_step)
             if last_step is not None:
-                await narrator.picks(scene.picks, last_step)
-        await narrator.ends()
+                await narrator.show_excerpts(scene.excerpts, last_step)
+        await narrator.show_next_steps()
     finally:
         await simulation.close()
 
 
 @dataclass(slots=True)
-class _Teller:
+class _Narrator:
     out: Callable[[str], None]
     pauses: bool
     bold: bool
-    reader: UserLocale
+    locale: UserLocale
     sleep: Callable[[float], Awaitable[None]]
-    _blank: bool = True
+    _is_after_blank_line: bool = True
 
-    async def tells(self, text: str) -> None:
-        self._gap()
-        self.write(f"{fold(text)}\n")
-        self._gap()
-        await self._read(text)
+    async def show_narration(self, text: str) -> None:
+        self._ensure_blank_line()
+        self.write(f"{wrap_text(text)}\n")
+        self._ensure_blank_line()
+        await self._pause_for_reading(text)
 
-    async def says(self, line: Says | Presses) -> None:
-        text = fold(f"{line.name}: {line.said}")
-        self.write(f"{BOLD}{text}{PLAIN}\n" if self.bold else f"{text}\n")
-        await self._read(line.said)
+    async def show_input(self, line: CommandLine | ClickLine) -> None:
+        text = wrap_text(f"{line.name}: {line.text}")
+        self.write(f"{ANSI_BOLD}{text}{ANSI_RESET}\n" if self.bold else f"{text}\n")
+        await self._pause_for_reading(line.text)
 
-    async def dates(self, step: StepResult) -> None:
-        self._gap()
+    async def show_date(self, step: StepResult) -> None:
+        self._ensure_blank_line()
         self.write(
-            f"{f'- {format_short_date(ShortDateTime(step.at), self.reader)} -':^{WIDTH}}".rstrip() + "\n"
+            f"{f'- {format_short_date(ShortDateTime(step.finished_at), self.locale)} -':^{PAGE_WIDTH}}".rstrip()
+            + "\n"
         )
-        self._gap()
-        await self._rest(2 * BREATH)
+        self._ensure_blank_line()
+        await self._pause(2 * MIN_PAUSE_SECONDS)
 
-    async def picks(self, picks: Sequence[Pick], step: StepResult) -> None:
-        channel = ME
-        for excerpt in picks:
-            text = excerpt.found_in(step)
+    async def show_excerpts(self, excerpts: Sequence[Excerpt], step: StepResult) -> None:
+        channel = REPLY_CHANNEL
+        for excerpt in excerpts:
+            text = excerpt.find_paragraph(step)
             if text is None:
                 continue
             if excerpt.channel != channel:
@@ -188,37 +189,37 @@ class _Teller:
                 heading = (
                     Text("To {name} alone:", name=name) if private else Text("In {channel}:", channel=name)
                 )
-                self.write(f"  {self._written(heading)}\n")
-            self.write(f"{indented(text, MARGIN)}\n")
-            await self._read(text)
-        if picks:
-            self._gap()
+                self.write(f"  {self._format(heading)}\n")
+            self.write(f"{indent_text(text, REPLY_INDENT)}\n")
+            await self._pause_for_reading(text)
+        if excerpts:
+            self._ensure_blank_line()
 
-    async def ends(self) -> None:
-        self._gap()
-        self.write(f"{self._written(Text('Three things to try now:'))}\n\n")
+    async def show_next_steps(self) -> None:
+        self._ensure_blank_line()
+        self.write(f"{self._format(Text('Three things to try now:'))}\n\n")
         lines = [
-            (self._written(Text("{line}", line=line)), self._written(description))
+            (self._format(Text("{line}", line=line)), self._format(description))
             for line, description in _list_next_steps()
         ]
         widest = max(display_width(line) for line, _ in lines)
         for line, description in lines:
-            self.write(f"  {padded(line, widest)}   {description}\n")
+            self.write(f"  {pad_to_width(line, widest)}   {description}\n")
 
-    def _written(self, words: LazyText) -> str:
-        return format_text(words, self.reader, PlainMarkup())
+    def _format(self, text: LazyText) -> str:
+        return format_text(text, self.locale, PlainMarkup())
 
     def write(self, text: str) -> None:
         self.out(text)
-        self._blank = text == "\n"
+        self._is_after_blank_line = text == "\n"
 
-    def _gap(self) -> None:
-        if not self._blank:
+    def _ensure_blank_line(self) -> None:
+        if not self._is_after_blank_line:
             self.write("\n")
 
-    async def _read(self, text: str) -> None:
-        await self._rest(min(BREATH + len(text) / READS, LONGEST))
+    async def _pause_for_reading(self, text: str) -> None:
+        await self._pause(min(MIN_PAUSE_SECONDS + len(text) / CHARACTERS_PER_SECOND, MAX_PAUSE_SECONDS))
 
-    async def _rest(self, seconds: float) -> None:
+    async def _pause(self, seconds: float) -> None:
         if self.pauses:
             await self.sleep(seconds)

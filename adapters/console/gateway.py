@@ -11,20 +11,20 @@ from bot.addresses import ChannelRef, MessageRef
 from bot.models.interactions import MessageContent
 from bot.rendering.plain_text import render_plain_text
 
-PLATFORM = "console"
-SPACE = "local"
+CONSOLE_PLATFORM = "console"
+CONSOLE_WORKSPACE = "local"
 
 
 @dataclass
-class Message:
+class RecordedMessage:
     """The current state of a recorded message."""
 
     ref: MessageRef
-    view: MessageContent
-    order: int
+    content: MessageContent
+    sequence: int
     """The position in posting order. The newest message has the highest."""
-    edited: bool = False
-    before: str = ""
+    is_edited: bool = False
+    previous_text: str = ""
     """The text before the latest edit."""
 
     @property
@@ -35,64 +35,64 @@ class Message:
     @cached_property
     def text(self) -> str:
         """The message as plain text."""
-        return render_plain_text(self.view.blocks, self.view.reader)
+        return render_plain_text(self.content.blocks, self.content.locale)
 
 
 @dataclass(slots=True)
 class RecordingGateway:
     """A gateway that keeps all messages in memory, and calls `on_change` for each post and edit."""
 
-    messages: dict[MessageRef, Message] = field(default_factory=dict)
-    on_change: Callable[[Message], None] = lambda message: None
-    _fresh: list[Message] = field(default_factory=list)
-    _order: int = 0
+    messages: dict[MessageRef, RecordedMessage] = field(default_factory=dict)
+    on_change: Callable[[RecordedMessage], None] = lambda message: None
+    _changes: list[RecordedMessage] = field(default_factory=list)
+    _sequence: int = 0
 
-    def next_order(self) -> int:
+    def next_sequence(self) -> int:
         """Allocate the next sequence number."""
-        self._order += 1
-        return self._order
+        self._sequence += 1
+        return self._sequence
 
-    def take(self) -> list[Message]:
+    def pop_changes(self) -> list[RecordedMessage]:
         """Return all posts and edits since the previous call."""
-        changes, self._fresh = self._fresh, []
+        changes, self._changes = self._changes, []
         return changes
 
-    def answered(self, message: Message) -> str:
+    def get_parent_title(self, message: RecordedMessage) -> str:
         """Return the first line of the message that this one replies to, or "" if there is none."""
-        parent = self.messages.get(message.view.answers) if message.view.answers else None
+        parent = self.messages.get(message.content.reply_to) if message.content.reply_to else None
         return parent.text.partition("\n")[0] if parent else ""
 
-    def place(self, channel: ChannelRef) -> str:
+    def get_address_prefix(self, channel: ChannelRef) -> str:
         """Return the same outage key for all channels of a platform."""
         return f"{channel.platform}:"
 
-    async def reach(self, place: str) -> None:
+    async def probe(self, address_prefix: str) -> None:
         """Do nothing, because the console is always reachable."""
 
-    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+    async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Record a new message, with its nonce as id."""
-        ref = MessageRef(channel, view.nonce)
-        self._keep(Message(ref, view, self.next_order()))
+        ref = MessageRef(channel, content.nonce)
+        self._record(RecordedMessage(ref, content, self.next_sequence()))
         return ref
 
-    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
+    async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Record an edit, unless the blocks are unchanged."""
         previous = self.messages.get(message)
-        if previous is None or previous.view.blocks != view.blocks:
-            sequence = previous.order if previous else self.next_order()
-            self._keep(Message(message, view, sequence, True, previous.text if previous else ""))
+        if previous is None or previous.content.blocks != content.blocks:
+            sequence = previous.sequence if previous else self.next_sequence()
+            self._record(RecordedMessage(message, content, sequence, True, previous.text if previous else ""))
         return message
 
     async def delete(self, message: MessageRef) -> None:
         """Remove a message, if it exists."""
         self.messages.pop(message, None)
 
-    async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
+    async def find(self, channel: ChannelRef, nonce: str, attempted_at: datetime) -> MessageRef | None:
         """Return the channel's message with this nonce, or None."""
         ref = MessageRef(channel, nonce)
         return ref if ref in self.messages else None
 
-    def _keep(self, message: Message) -> None:
+    def _record(self, message: RecordedMessage) -> None:
         self.messages[message.ref] = message
-        self._fresh.append(message)
+        self._changes.append(message)
         self.on_change(message)

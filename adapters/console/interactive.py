@@ -13,61 +13,63 @@ from prompt_toolkit.history import DummyHistory
 from prompt_toolkit.key_binding import KeyBindings, KeyPressEvent
 from prompt_toolkit.styles import Style
 
-from adapters.console.terminal import Complete, LineStyle
-from bot.rendering.text_width import WIDTH
+from adapters.console.terminal import CompletionSource, LineStyle
+from bot.rendering.text_width import PAGE_WIDTH
 
-NARROWEST = 20
+MIN_WIDTH = 20
 """The minimum layout width, in columns."""
 # These styles are legible on light and dark backgrounds, and respect NO_COLOR.
-_LOOK = Style.from_dict({"prompt": "bold", "head": "bold", "note": "", "trouble": "ansired", "plain": ""})
+_STYLE = Style.from_dict({"prompt": "bold", "head": "bold", "note": "", "trouble": "ansired", "plain": ""})
 
 
-class Screen:
+class InteractiveTerminal:
     """A `Terminal` based on prompt_toolkit, which gets its completions from `complete`."""
 
-    def __init__(self, complete: Complete) -> None:
-        self._lines: PromptSession[str] = PromptSession(
+    def __init__(self, complete: CompletionSource) -> None:
+        self._session: PromptSession[str] = PromptSession(
             completer=_Completer(complete),
             complete_while_typing=False,
             search_ignore_case=True,
-            style=_LOOK,
+            style=_STYLE,
             reserve_space_for_menu=6,
         )
 
     @property
     def width(self) -> int:
         """The terminal's width in columns, limited to the range that the layout supports."""
-        return max(min(shutil.get_terminal_size((WIDTH, 24)).columns, WIDTH), NARROWEST)
+        return max(min(shutil.get_terminal_size((PAGE_WIDTH, 24)).columns, PAGE_WIDTH), MIN_WIDTH)
 
     def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
         """Print styled text."""
         # While the user is typing, this prints above the prompt.
-        print_formatted_text(FormattedText([(f"class:{style.value}", text)]), style=_LOOK)
+        print_formatted_text(FormattedText([(f"class:{style.value}", text)]), style=_STYLE)
 
-    async def read(self, prompt: str) -> str:
+    async def read_line(self, prompt: str) -> str:
         """Read a line. Ctrl-C clears the line, or raises KeyboardInterrupt if it is empty."""
         while True:
             try:
-                return await self._lines.prompt_async([("class:prompt", prompt)])
+                return await self._session.prompt_async([("class:prompt", prompt)])
             except KeyboardInterrupt:
-                if not self._lines.default_buffer.text:
+                if not self._session.default_buffer.text:
                     raise
 
-    async def ask(self, prompt: str, value: str, choices: Sequence[str], *, long: bool) -> str:
+    async def prompt_field(
+        self, prompt: str, default: str, choices: Sequence[str], *, multiline: bool
+    ) -> str:
         """Prompt for a form field, with its value prefilled and its choices as completions."""
         session: PromptSession[str] = PromptSession(
             history=DummyHistory(),
             completer=WordCompleter(list(choices), ignore_case=True, sentence=True),
             complete_while_typing=False,
-            style=_LOOK,
-            multiline=long,
-            key_bindings=_ends(value) if long else None,
+            style=_STYLE,
+            multiline=multiline,
+            key_bindings=_make_multiline_bindings(default) if multiline else None,
             prompt_continuation=" " * len(prompt),
         )
-        return await session.prompt_async([("class:prompt", prompt)], default=value)
+        return await session.prompt_async([("class:prompt", prompt)], default=default)
 
 
-def _ends(value: str) -> KeyBindings:
+def _make_multiline_bindings(default: str) -> KeyBindings:
     """Bind Enter to submit the text if it is unchanged, or ends with a line that has only a dot."""
     bindings = KeyBindings()
 
@@ -77,7 +79,7 @@ def _ends(value: str) -> KeyBindings:
         lines = buffer.text.split("\n")
         if lines[-1] == "." and buffer.document.is_cursor_at_the_end:
             buffer.document = Document("\n".join(lines[:-1]))
-        elif buffer.text != value:
+        elif buffer.text != default:
             buffer.newline()
             return
         buffer.validate_and_handle()
@@ -86,7 +88,7 @@ def _ends(value: str) -> KeyBindings:
 
 
 class _Completer(Completer):
-    def __init__(self, complete: Complete) -> None:
+    def __init__(self, complete: CompletionSource) -> None:
         self._complete = complete
 
     def get_completions(self, document: Document, complete_event: CompleteEvent) -> Iterable[Completion]:
@@ -100,5 +102,5 @@ class _Completer(Completer):
                 candidate.text,
                 start_position=-candidate.length,
                 display=candidate.text.strip(),
-                display_meta=candidate.about,
+                display_meta=candidate.description,
             )

@@ -6,15 +6,28 @@ import json
 from collections.abc import Callable, Iterable
 from typing import assert_never
 
-from adapters.console.layout import transcript
-from adapters.console.script import Changes, Line, Moves, Passes, Presses, Restarts, Says
-from adapters.console.simulation import Build, Simulation, StepResult
-from adapters.console.users import MAIN
+from adapters.console.layout import format_step
+from adapters.console.script import (
+    ClickLine,
+    CommandLine,
+    PresenceLine,
+    RestartLine,
+    RoleLine,
+    ScriptLine,
+    WaitLine,
+)
+from adapters.console.simulation import AppFactory, Simulation, StepResult
+from adapters.console.users import MAIN_CHANNEL
 from bot.system import VirtualClock
 
 
-async def play(
-    lines: Iterable[Line], build: Build, clock: VirtualClock, write: Callable[[str], None], *, as_json: bool
+async def play_script(
+    lines: Iterable[ScriptLine],
+    build: AppFactory,
+    clock: VirtualClock,
+    write: Callable[[str], None],
+    *,
+    as_json: bool,
 ) -> None:
     """Run the lines of a script, and write each result as soon as it is available."""
     simulation = Simulation(build, clock)
@@ -22,33 +35,33 @@ async def play(
     try:
         await simulation.open()
         for line in lines:
-            step = await perform(simulation, line)
-            channel = line.channel if isinstance(line, Says) else MAIN
-            write(to_json(step) if as_json else transcript(step, channel, first=is_first))
+            step = await run_script_line(simulation, line)
+            channel = line.channel if isinstance(line, CommandLine) else MAIN_CHANNEL
+            write(format_step_json(step) if as_json else format_step(step, channel, is_first=is_first))
             is_first = False
     finally:
         await simulation.close()
 
 
-async def perform(stage: Simulation, line: Line) -> StepResult:
+async def run_script_line(simulation: Simulation, line: ScriptLine) -> StepResult:
     """Run one script line in a simulation, and return its result."""
     match line:
-        case Says(name, text, channel):
-            return await stage.says(name, text, channel)
-        case Presses(name, text, label, short_id):
-            return await stage.presses(name, label, short_id, text)
-        case Passes(text, duration):
-            return await stage.passes(duration, text)
-        case Moves(name, text, is_present):
-            return await stage.moves(name, text, here=is_present)
-        case Changes(name, text, role, has_role):
-            return await stage.changes(name, text, role, has=has_role)
-        case Restarts():
-            return await stage.restarts()
+        case CommandLine(name, text, channel):
+            return await simulation.send_command(name, text, channel)
+        case ClickLine(name, text, label, short_id):
+            return await simulation.click_button(name, label, short_id, text)
+        case WaitLine(text, duration):
+            return await simulation.advance_time(duration, text)
+        case PresenceLine(name, text, is_present):
+            return await simulation.set_presence(name, text, is_present=is_present)
+        case RoleLine(name, text, role, has_role):
+            return await simulation.set_role(name, text, role, has_role=has_role)
+        case RestartLine():
+            return await simulation.restart()
         case _:
             assert_never(line)
 
 
-def to_json(step: StepResult) -> str:
+def format_step_json(step: StepResult) -> str:
     """Format a step as one line of JSON. The keys are a stable interface."""
     return json.dumps(step.to_json(), ensure_ascii=False) + "\n"

@@ -6,30 +6,30 @@ import sys
 from collections.abc import Callable, Sequence
 
 from adapters.console.gateway import RecordingGateway
-from adapters.console.pipe import Pipe
-from adapters.console.session import Quit, Session
-from adapters.console.simulation import App
-from adapters.console.terminal import Candidate, Terminal
+from adapters.console.pipe import PipeTerminal
+from adapters.console.session import ConsoleSession, QuitRequestedError
+from adapters.console.simulation import SimulatedApp
+from adapters.console.terminal import CompletionCandidate, Terminal
 from bot.i18n import Code, Text
 from bot.models.interactions import UserLocale
 from bot.system import OffsetClock
 
-TO_TRY = (
+FIRST_STEPS = (
     Text("Start a group here: {line}", line=Code(Text('/group create "Tea Club"'))),
     Text("Ask it something: {line}", line=Code(Text('/poll "Green or black?" Green, Black closes:friday'))),
     Text("Press a button by its number, then let time pass: {line}", line=Code("/time +2d")),
 )
 
 
-async def converse(
-    app: App,
+async def run_repl(
+    app: SimulatedApp,
     clock: OffsetClock,
     recorder: RecordingGateway,
     name: str,
-    reader: UserLocale,
+    locale: UserLocale,
     *,
-    first: bool,
-    terminal: bool,
+    is_first_run: bool,
+    is_interactive: bool,
     out: Callable[[str], None],
 ) -> None:
     """Read and execute lines until the input ends or the user quits.
@@ -47,28 +47,30 @@ async def converse(
     Raises:
         KeyboardInterrupt: The user pressed Ctrl-C on an empty line.
     """
-    session: Session
+    session: ConsoleSession
 
-    async def complete(line: str) -> Sequence[Candidate]:
-        return await session.complete(line)
+    async def complete(line: str) -> Sequence[CompletionCandidate]:
+        return await session.list_completions(line)
 
     console: Terminal
-    if terminal:
-        from adapters.console.interactive import Screen
+    if is_interactive:
+        from adapters.console.interactive import InteractiveTerminal
 
-        console = Screen(complete)
+        console = InteractiveTerminal(complete)
     else:
-        console = Pipe(sys.stdin.fileno(), out, prompts=sys.stdin.isatty())
-    session = Session(console, app, clock, recorder, name, reader)
-    session.note(Text("You are {name} here. To see what you can do: {help}", name=name, help=Code("/help")))
-    if first:
-        session.note(Text("Three things to try:"))
-        for number, line in enumerate(TO_TRY, 1):
-            session.note(line, f"{number}. ")
+        console = PipeTerminal(sys.stdin.fileno(), out, show_prompts=sys.stdin.isatty())
+    session = ConsoleSession(console, app, clock, recorder, name, locale)
+    session.write_notice(
+        Text("You are {name} here. To see what you can do: {help}", name=name, help=Code("/help"))
+    )
+    if is_first_run:
+        session.write_notice(Text("Three things to try:"))
+        for number, line in enumerate(FIRST_STEPS, 1):
+            session.write_notice(line, f"{number}. ")
     else:
-        session.note(Text("To see what waits for you: {me}", me=Code("/inbox")))
+        session.write_notice(Text("To see what waits for you: {me}", me=Code("/inbox")))
     while True:
         try:
-            await session.enter(await console.read(session.prompt))
-        except (EOFError, Quit):
+            await session.handle_line(await console.read_line(session.prompt))
+        except (EOFError, QuitRequestedError):
             return

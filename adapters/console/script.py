@@ -16,25 +16,24 @@ The syntax is a stable interface, because users keep their scripts:
 """
 
 from __future__ import annotations
+
 import re
-from collections.abc import Iterator
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from datetime import timedelta
-from adapters.console.users import DM
-from adapters.console.users import MAIN
-from adapters.console.users import NAME
+
+from adapters.console.users import DM_CHANNEL, MAIN_CHANNEL, USER_NAME_PATTERN
 from bot.frozen import frozen
 from bot.parse import tokenizer
 
-_SPEAKS = rf"(?s)({NAME})(?:\s+(#[^\s:#]+|{DM}))?\s*:(.*)"
-_SPAN = re.compile(r"(\d{1,9})\s*(w|d|h|min|m|s)(?![^\W\d_])\s*", re.IGNORECASE)
-_SECONDS = {"w": 604_800, "d": 86_400, "h": 3_600, "min": 60, "m": 60, "s": 1}
-LONGEST = timedelta(days=36_525)
+_USER_LINE = rf"(?s)({USER_NAME_PATTERN})(?:\s+(#[^\s:#]+|{DM_CHANNEL}))?\s*:(.*)"
+_DURATION_PART = re.compile(r"(\d{1,9})\s*(w|d|h|min|m|s)(?![^\W\d_])\s*", re.IGNORECASE)
+_UNIT_SECONDS = {"w": 604_800, "d": 86_400, "h": 3_600, "min": 60, "m": 60, "s": 1}
+MAX_SCRIPT_DURATION = timedelta(days=36_525)
 """The total time that may pass in one script: a hundred years."""
 
-_FAULTS = 5
+_MAX_REPORTED_ERRORS = 5
 
-FORMS = (
+SYNTAX_HELP = (
     "Write NAME: /command …, NAME #channel: /command …, NAME dm: /command …, "
     'NAME: press "LABEL" [on ID], +2d 3h, NAME leaves, NAME returns, NAME gets @role, NAME loses @role, restart, '
     "or # and a comment."
@@ -46,75 +45,75 @@ class ScriptSyntaxError(ValueError):
 
 
 @frozen
-class Says:
+class CommandLine:
     """A script line in which a user sends a command."""
 
     name: str
-    said: str
-    channel: str = MAIN
+    text: str
+    channel: str = MAIN_CHANNEL
 
 
 @frozen
-class Presses:
+class ClickLine:
     """A script line in which a user clicks a button."""
 
     name: str
-    said: str
+    text: str
     label: str
-    on: str = ""
+    short_id: str = ""
     """If set, only messages that contain this short id are searched for the button."""
 
 
 @frozen
-class Passes:
+class WaitLine:
     """A script line that advances the clock."""
 
-    said: str
-    by: timedelta
+    text: str
+    duration: timedelta
 
 
 @frozen
-class Moves:
+class PresenceLine:
     """A script line in which a user leaves the workspace or returns to it."""
 
     name: str
-    said: str
-    here: bool
+    text: str
+    is_present: bool
 
 
 @frozen
-class Changes:
+class RoleLine:
     """A script line in which a user gains or loses a workspace role."""
 
     name: str
-    said: str
+    text: str
     role: str
-    has: bool
+    has_role: bool
 
 
 @frozen
-class Restarts:
+class RestartLine:
     """A script line that restarts the application."""
 
-    said: str = "restart"
+    text: str = "restart"
 
 
-Line = Says | Presses | Passes | Moves | Changes | Restarts
-_MOVES = {"leaves": False, "returns": True}
-_CHANGES = {"gets": True, "loses": False}
+ScriptLine = CommandLine | ClickLine | WaitLine | PresenceLine | RoleLine | RestartLine
+_PRESENCE_VERBS = {"leaves": False, "returns": True}
+_ROLE_VERBS = {"gets": True, "loses": False}
 
 
-def parse_script(text: str) -> tuple[list[Line], list[tuple[int, ScriptSyntaxError]]]:
+def parse_script(text: str) -> tuple[list[ScriptLine], list[tuple[int, ScriptSyntaxError]]]:
     """Parse a script, and return its valid lines and its errors with their line numbers."""
-    lines: list[Line] = []
+    lines: list[ScriptLine] = []
     errors: list[tuple[int, ScriptSyntaxError]] = []
     elapsed = timedelta(0)
     # splitlines() would also split at Unicode line separators within values.
     for number, raw in enumerate(text.removeprefix("\ufeff").split("\n"), 1):
         try:
-            for line in _read(raw.strip(" \t\r")):
-                elapsed += line.by if isinstance(line, Passes) else timedelta(0)
-                if elapsed > LONGEST:
+            for line in _parse_line(raw.strip(" \t\r")):
+                elapsed += line.duration if isinstance(line, WaitLine) else timedelta(0)
+                if elapsed > MAX_SCRIPT_DURATION:
                     raise ScriptSyntaxError("More than a hundred years cannot pass. Let less time pass.")
                 lines.append(line)
         except ScriptSyntaxError as error:
@@ -122,53 +121,55 @@ def parse_script(text: str) -> tuple[list[Line], list[tuple[int, ScriptSyntaxErr
     return lines, errors
 
 
-def fault_lines(faults: Sequence[tuple[int, ScriptSyntaxError]]) -> list[str]:
+def format_script_errors(errors: Sequence[tuple[int, ScriptSyntaxError]]) -> list[str]:
     """Format the first few errors and count the rest, because the wrong file would produce very many."""
-    texts = [f"line {number}: {error}" for number, error in faults[:_FAULTS]]
-    if more := len(faults) - len(texts):
+    texts = [f"line {number}: {error}" for number, error in errors[:_MAX_REPORTED_ERRORS]]
+    if more := len(errors) - len(texts):
         lines = "1 more line" if more == 1 else f"{more} more lines"
         texts.append(f"{lines} cannot be read. See that this is the right file.")
     return texts
 
 
-def _read(written: str) -> Iterator[Line]:
-    if not written or written.startswith("#"):
+def _parse_line(raw: str) -> Iterator[ScriptLine]:
+    if not raw or raw.startswith("#"):
         return
-    if written.startswith("+"):
-        yield Passes(written, read_span(written))
-    elif written == "restart":
-        yield Restarts()
-    elif (match := re.fullmatch(rf"({NAME})\s+(\w+)", written)) and match[2] in _MOVES:
-        yield Moves(match[1], written, _MOVES[match[2]])
-    elif (match := re.fullmatch(rf"({NAME})\s+(\w+)\s+(@{NAME})", written)) and match[2] in _CHANGES:
-        yield Changes(match[1], written, match[3], _CHANGES[match[2]])
-    elif match := re.fullmatch(_SPEAKS, written):
-        name, channel, text = match[1], match[2] or MAIN, match[3].strip(" \t")
-        yield _read_speech(name, channel, text)
+    if raw.startswith("+"):
+        yield WaitLine(raw, parse_wait_duration(raw))
+    elif raw == "restart":
+        yield RestartLine()
+    elif (match := re.fullmatch(rf"({USER_NAME_PATTERN})\s+(\w+)", raw)) and match[2] in _PRESENCE_VERBS:
+        yield PresenceLine(match[1], raw, _PRESENCE_VERBS[match[2]])
+    elif (match := re.fullmatch(rf"({USER_NAME_PATTERN})\s+(\w+)\s+(@{USER_NAME_PATTERN})", raw)) and match[
+        2
+    ] in _ROLE_VERBS:
+        yield RoleLine(match[1], raw, match[3], _ROLE_VERBS[match[2]])
+    elif match := re.fullmatch(_USER_LINE, raw):
+        name, channel, text = match[1], match[2] or MAIN_CHANNEL, match[3].strip(" \t")
+        yield _parse_user_line(name, channel, text)
     else:
-        raise ScriptSyntaxError(f"I cannot read “{_shortened(written)}”. {FORMS}")
+        raise ScriptSyntaxError(f"I cannot read “{_truncate(raw)}”. {SYNTAX_HELP}")
 
 
-def _read_speech(name: str, channel: str, text: str) -> Line:
+def _parse_user_line(name: str, channel: str, text: str) -> ScriptLine:
     if text.startswith("/"):
-        return Says(name, text, channel)
+        return CommandLine(name, text, channel)
     if text.partition(" ")[0].casefold() == "press":
-        label, short_id = read_press(text)
-        return Presses(name, text, label, short_id)
+        label, short_id = parse_click(text)
+        return ClickLine(name, text, label, short_id)
     raise ScriptSyntaxError(
         f"What {name} says begins neither with / nor with press. "
         f'Write {name}: /command … or {name}: press "LABEL" [on ID].'
     )
 
 
-def read_press(text: str) -> tuple[str, str]:
+def parse_click(text: str) -> tuple[str, str]:
     """Parse `press "LABEL" [on ID]` into the label and the short id, which may be empty.
 
     Raises:
         ScriptSyntaxError: The text has another form.
     """
     try:
-        tokens = tokenizer.tokenize(text)
+        tokens = tokenizer.tokenize_line(text)
     except tokenizer.UnclosedQuoteError:
         tokens = []
     texts = [tokenizer.join_tokens([token]) for token in tokens]
@@ -179,26 +180,26 @@ def read_press(text: str) -> tuple[str, str]:
     )
 
 
-def read_span(written: str) -> timedelta:
+def parse_wait_duration(raw: str) -> timedelta:
     """Parse a duration such as `+2d 3h`.
 
     Raises:
         ScriptSyntaxError: The text is not a duration, or exceeds a hundred years.
     """
-    rest = written.removeprefix("+").strip()
+    rest = raw.removeprefix("+").strip()
     position, seconds = 0, 0
-    while match := _SPAN.match(rest, position):
-        seconds += int(match[1]) * _SECONDS[match[2].lower()]
+    while match := _DURATION_PART.match(rest, position):
+        seconds += int(match[1]) * _UNIT_SECONDS[match[2].lower()]
         position = match.end()
     if not rest or position < len(rest):
         raise ScriptSyntaxError(
-            f"I cannot read “{_shortened(written)}” as time that passes. "
+            f"I cannot read “{_truncate(raw)}” as time that passes. "
             "Write it as in +2d 3h or +90min; the units are w, d, h, min (or m) and s."
         )
-    if seconds > LONGEST.total_seconds():
+    if seconds > MAX_SCRIPT_DURATION.total_seconds():
         raise ScriptSyntaxError("More than a hundred years cannot pass. Let less time pass.")
     return timedelta(seconds=seconds)
 
 
-def _shortened(written: str) -> str:
-    return written if len(written) <= 60 else f"{written[:59]}…"
+def _truncate(raw: str) -> str:
+    return raw if len(raw) <= 60 else f"{raw[:59]}…"

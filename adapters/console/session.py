@@ -9,15 +9,23 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from adapters.console.completion import Completion
-from adapters.console.forms import fill
+from adapters.console.completion import CommandCompleter
+from adapters.console.forms import prompt_form
 from adapters.console.gateway import RecordingGateway
-from adapters.console.layout import fold
-from adapters.console.script import ScriptSyntaxError, read_span
-from adapters.console.simulation import App, pass_time
-from adapters.console.terminal import Candidate, LineStyle, Terminal
-from adapters.console.transcript import Feed
-from adapters.console.users import DM, MAIN, NAME, ConsoleUsers, account, named, where
+from adapters.console.layout import wrap_text
+from adapters.console.message_feed import MessageFeed
+from adapters.console.script import ScriptSyntaxError, parse_wait_duration
+from adapters.console.simulation import SimulatedApp, advance_clock
+from adapters.console.terminal import CompletionCandidate, LineStyle, Terminal
+from adapters.console.users import (
+    DM_CHANNEL,
+    MAIN_CHANNEL,
+    USER_NAME_PATTERN,
+    ConsoleUsers,
+    list_mentioned_names,
+    make_console_account,
+    make_console_channel,
+)
 from bot.addresses import ChannelRef
 from bot.i18n import Code, LazyText, Text
 from bot.models.interactions import Form, Reply, Request, UserLocale
@@ -25,23 +33,23 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_reply
 from bot.system import OffsetClock, VirtualClock
 
-OWN = {
+CONSOLE_COMMANDS = {
     "as": Text("be somebody else: {line}", line=Code("/as ben")),
     "in": Text("go to another channel: {line}", line=Code("/in #board")),
     "time": Text("let time pass: {line}", line=Code("/time +3d")),
     "quit": Text("leave"),
 }
 """Descriptions of the commands that the console handles itself."""
-_LED = rf"(?s)({NAME})\s*:\s*(\S.*)"
+_USER_PREFIX = rf"(?s)({USER_NAME_PATTERN})\s*:\s*(\S.*)"
 """Matches `ben: /inbox`, which runs one line as another user."""
 _CHANNEL = r"#[^\s:#]+"
 
 
-class Quit(Exception):
+class QuitRequestedError(Exception):
     """The user has asked to leave the console."""
 
 
-class Session:
+class ConsoleSession:
     """The state and input handling of one console.
 
     It starts as the user called `name`. `locale` applies to the console's own messages.
@@ -49,24 +57,24 @@ class Session:
 
     def __init__(
         self,
-        window: Terminal,
-        app: App,
+        terminal: Terminal,
+        app: SimulatedApp,
         clock: VirtualClock | OffsetClock,
         recorder: RecordingGateway,
         name: str,
-        reader: UserLocale,
+        locale: UserLocale,
     ) -> None:
-        self._window = window
+        self._terminal = terminal
         self._app = app
         self._clock = clock
-        self._reader = reader
-        self._callers = ConsoleUsers(reader.language)
-        self._feed = Feed(window, reader, recorder)
-        self._completion = Completion(app.engine, self._callers, reader)
+        self._locale = locale
+        self._users = ConsoleUsers(locale.language)
+        self._feed = MessageFeed(terminal, locale, recorder)
+        self._completer = CommandCompleter(app.engine, self._users, locale)
         self._name = name
-        self._channel = MAIN
-        self._people = {name}
-        self._channels = {MAIN, DM}
+        self._channel = MAIN_CHANNEL
+        self._user_names = {name}
+        self._channels = {MAIN_CHANNEL, DM_CHANNEL}
 
     @property
     def prompt(self) -> str:
@@ -75,38 +83,41 @@ class Session:
 
     # Input
 
-    async def enter(self, typed: str) -> None:
+    async def handle_line(self, raw: str) -> None:
         """Handle one line of input.
 
         Raises:
             QuitRequestedError: The line is `/quit` or `/exit`.
         """
-        name, line = self._name, typed.strip()
-        if not line.startswith("/") and (prefixed := re.fullmatch(_LED, line)):
+        name, line = self._name, raw.strip()
+        if not line.startswith("/") and (prefixed := re.fullmatch(_USER_PREFIX, line)):
             name, line = prefixed[1], prefixed[2].strip()
-            self._people.add(name)
+            self._user_names.add(name)
         verb, _, rest = line.partition(" ")
         match verb.casefold():
             case "":
                 pass
             case "/quit" | "/exit":
-                raise Quit
+                raise QuitRequestedError
             case "/as":
-                self._become(rest.strip().removeprefix("@"))
+                self._switch_user(rest.strip().removeprefix("@"))
             case "/in":
-                self._go(rest.strip())
+                self._switch_channel(rest.strip())
             case "/time":
-                await self._pass(rest.strip())
+                await self._advance_time(rest.strip())
             case _ if line.isdecimal():
-                await self._press(name, int(line))
+                await self._click_button(name, int(line))
             case _ if line.startswith("/"):
-                self._people.update(named(line))
-                await self._perform(name, self._callers.says(name, line, where(name, self._channel)))
+                self._user_names.update(list_mentioned_names(line))
+                await self._execute(
+                    name,
+                    self._users.make_command_request(name, line, make_console_channel(name, self._channel)),
+                )
                 if line.casefold() == "/help":
-                    for word, description in OWN.items():
-                        self.note(Text("{word} {about}", word=Code(f"/{word}"), about=description))
+                    for word, description in CONSOLE_COMMANDS.items():
+                        self.write_notice(Text("{word} {about}", word=Code(f"/{word}"), about=description))
             case _:
-                self.note(
+                self.write_notice(
                     Text(
                         "Convenor reads commands only, and they begin with a slash. Try {help}, or {me}.",
                         help=Code("/help"),
@@ -114,82 +125,89 @@ class Session:
                     )
                 )
 
-    async def complete(self, typed: str) -> Sequence[Candidate]:
+    async def list_completions(self, raw: str) -> Sequence[CompletionCandidate]:
         """List the completions of a partial line, including the console's own commands."""
-        name, line = self._name, typed.lstrip()
-        if not line.startswith("/") and (prefixed := re.fullmatch(_LED, line)):
+        name, line = self._name, raw.lstrip()
+        if not line.startswith("/") and (prefixed := re.fullmatch(_USER_PREFIX, line)):
             name, line = prefixed[1], prefixed[2]
         if not line.startswith("/"):
             return ()
         verb, space, rest = line.partition(" ")
         if space and verb in ("/as", "/in"):
-            options = self._people if verb == "/as" else self._channels
+            options = self._user_names if verb == "/as" else self._channels
             return [
-                Candidate(option, len(rest)) for option in sorted(options) if option.startswith(rest.lstrip())
+                CompletionCandidate(option, len(rest))
+                for option in sorted(options)
+                if option.startswith(rest.lstrip())
             ]
-        matches = await self._completion.candidates(name, where(name, self._channel), line)
-        console_commands = [] if space else [word for word in OWN if word.startswith(verb[1:].casefold())]
+        matches = await self._completer.list_candidates(name, make_console_channel(name, self._channel), line)
+        console_commands = (
+            [] if space else [word for word in CONSOLE_COMMANDS if word.startswith(verb[1:].casefold())]
+        )
         return [
             *matches,
-            *(Candidate(f"{word} ", len(verb) - 1, self._written(OWN[word])) for word in console_commands),
+            *(
+                CompletionCandidate(f"{word} ", len(verb) - 1, self._format(CONSOLE_COMMANDS[word]))
+                for word in console_commands
+            ),
         ]
 
     # Execution
 
-    async def _perform(self, name: str, request: Request) -> None:
+    async def _execute(self, name: str, request: Request) -> None:
         """Execute a request, prompting for any forms, and show the reply."""
-        self._feed.hold()
+        self._feed.pause()
         try:
             response = await self._app.engine.handle(request)
             while isinstance(response, Form):
-                self._feed.release()
-                values = await fill(self._window, response)
-                self._feed.hold()
-                submission = self._callers.fills(name, response, values, request.channel)
+                self._feed.resume()
+                values = await prompt_form(self._terminal, response)
+                self._feed.pause()
+                submission = self._users.make_form_request(name, response, values, request.channel)
                 response = await self._app.engine.handle(submission)
-            self._show(name, response, request.channel)
+            self._show_reply(name, response, request.channel)
             await self._app.scheduler.run_pending()
         except (KeyboardInterrupt, EOFError):
-            self.note(Text("The form was left. Nothing was changed."))
+            self.write_notice(Text("The form was left. Nothing was changed."))
         finally:
-            self._feed.release()
+            self._feed.resume()
 
-    def _show(self, name: str, reply: Reply, place: ChannelRef) -> None:
-        number = self._feed.number(reply.blocks, place, None, account(name).user)
-        text = render_plain_reply(reply, reply.reader, number_from=number)
+    def _show_reply(self, name: str, reply: Reply, channel: ChannelRef) -> None:
+        number = self._feed.register_buttons(reply.blocks, channel, None, make_console_account(name).user)
+        text = render_plain_reply(reply, reply.locale, first_number=number)
         if name != self._name:
-            self._window.write(self._written(Text("To {name} alone:", name=name)), LineStyle.HEAD)
-        style = LineStyle.PLAIN if reply.accepted else LineStyle.TROUBLE
-        self._window.write(fold(text, self._window.width) + "\n", style)
+            self._terminal.write(self._format(Text("To {name} alone:", name=name)), LineStyle.HEADING)
+        style = LineStyle.PLAIN if reply.accepted else LineStyle.ERROR
+        self._terminal.write(wrap_text(text, self._terminal.width) + "\n", style)
 
-    async def _press(self, name: str, number: int) -> None:
-        target = self._feed.numbered(number)
+    async def _click_button(self, name: str, number: int) -> None:
+        target = self._feed.find_button(number)
         if target is None:
-            self.note(Text("There is no button {wanted} in sight.", wanted=number))
-        elif target.whom not in ("", account(name).user):
-            line = Code(f"{target.whom}: {number}")
-            self.note(
+            self.write_notice(Text("There is no button {wanted} in sight.", wanted=number))
+        elif target.visible_to not in ("", make_console_account(name).user):
+            line = Code(f"{target.visible_to}: {number}")
+            self.write_notice(
                 Text(
                     "{owner} alone sees this button. To press it as {owner}, type {line}.",
-                    owner=target.whom,
+                    owner=target.visible_to,
                     line=line,
                 )
             )
         else:
-            request = self._callers.presses(name, target.button, target.place, target.card)
-            await self._perform(name, request)
+            request = self._users.make_click_request(name, target.button, target.channel, target.card)
+            await self._execute(name, request)
 
     # Console commands
 
-    def _become(self, name: str) -> None:
-        if re.fullmatch(NAME, name):
+    def _switch_user(self, name: str) -> None:
+        if re.fullmatch(USER_NAME_PATTERN, name):
             self._name = name
-            self._people.add(name)
+            self._user_names.add(name)
         else:
-            self.note(Text("A name is one word, as in {example}.", example=Code("/as ben")))
+            self.write_notice(Text("A name is one word, as in {example}.", example=Code("/as ben")))
 
-    def _go(self, channel: str) -> None:
-        if channel == DM or re.fullmatch(_CHANNEL, channel):
+    def _switch_channel(self, channel: str) -> None:
+        if channel == DM_CHANNEL or re.fullmatch(_CHANNEL, channel):
             self._channel = channel
             self._channels.add(channel)
         else:
@@ -198,23 +216,25 @@ class Session:
                 example=Code("/in #board"),
                 dm=Code("/in dm"),
             )
-            self.note(text)
+            self.write_notice(text)
 
-    async def _pass(self, span: str) -> None:
+    async def _advance_time(self, raw: str) -> None:
         """Advance this console's clock, running each job at its due time."""
         try:
-            duration = read_span(span)
+            duration = parse_wait_duration(raw)
         except ScriptSyntaxError:
-            self.note(Text("Say how much time should pass, as in {example}.", example=Code("/time +3d")))
+            self.write_notice(
+                Text("Say how much time should pass, as in {example}.", example=Code("/time +3d"))
+            )
             return
-        await pass_time(self._clock, self._app.scheduler, duration)
-        self.note(
+        await advance_clock(self._clock, self._app.scheduler, duration)
+        self.write_notice(
             Text("It is now {now} in this terminal. You cannot go back in time.", now=self._clock.now())
         )
 
-    def note(self, text: LazyText, before: str = "") -> None:
+    def write_notice(self, text: LazyText, prefix: str = "") -> None:
         """Write a message from the console itself, as opposed to one from the bot."""
-        self._window.write(fold(before + self._written(text), self._window.width), LineStyle.NOTE)
+        self._terminal.write(wrap_text(prefix + self._format(text), self._terminal.width), LineStyle.NOTE)
 
-    def _written(self, text: LazyText) -> str:
-        return format_text(text, self._reader, PlainMarkup())
+    def _format(self, text: LazyText) -> str:
+        return format_text(text, self._locale, PlainMarkup())

@@ -11,8 +11,16 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Any, Protocol
 
-from adapters.console.gateway import PLATFORM, Message, RecordingGateway
-from adapters.console.users import DM, MAIN, ConsoleUsers, account, mentions, named, where
+from adapters.console.gateway import CONSOLE_PLATFORM, RecordedMessage, RecordingGateway
+from adapters.console.users import (
+    DM_CHANNEL,
+    MAIN_CHANNEL,
+    ConsoleUsers,
+    list_mentioned_names,
+    make_console_account,
+    make_console_channel,
+    parse_console_mentions,
+)
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button
 from bot.engine.adapter_support import list_user_groups
@@ -22,14 +30,25 @@ from bot.frozen import frozen
 from bot.jobs.scheduler import Scheduler
 from bot.models.interactions import Form, Reply, Request, Response, UserLocale
 from bot.ports import Clock, Gateway
-from bot.rendering.formatter import PlainMarkup, format_text, sanitize
-from bot.rendering.plain_text import list_buttons, plain_form, render_plain_reply, render_plain_text
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
+from bot.rendering.plain_text import list_buttons, render_plain_form, render_plain_reply, render_plain_text
 from bot.system import OffsetClock, VirtualClock
 
-__all__ = ["DM", "MAIN", "App", "Build", "Post", "Simulation", "StepResult", "account", "mentions", "where"]
+__all__ = [
+    "DM_CHANNEL",
+    "MAIN_CHANNEL",
+    "AppFactory",
+    "SimulatedApp",
+    "Simulation",
+    "StepPost",
+    "StepResult",
+    "make_console_account",
+    "make_console_channel",
+    "parse_console_mentions",
+]
 
 
-class App(Protocol):
+class SimulatedApp(Protocol):
     """The parts of the application that a simulation needs. `bot.app.bootstrap.App` implements them."""
 
     @property
@@ -48,31 +67,33 @@ class App(Protocol):
         """Shut down the application and release its resources."""
 
 
-async def pass_time(clock: VirtualClock | OffsetClock, scheduler: Scheduler[Any], by: timedelta) -> None:
+async def advance_clock(
+    clock: VirtualClock | OffsetClock, scheduler: Scheduler[Any], duration: timedelta
+) -> None:
     """Advance the clock, running each job at its due time and in order."""
-    target = clock.now() + by
+    target = clock.now() + duration
     while (due_at := await scheduler.find_next_due()) is not None and due_at <= target:
-        clock.move_to(due_at)
+        clock.advance_to(due_at)
         await scheduler.run_pending()
-    clock.move_to(target)
+    clock.advance_to(target)
     await scheduler.run_pending()
     scheduler.wake()  # The remaining jobs are now due sooner than APScheduler has planned.
 
 
-Build = Callable[[Mapping[str, Gateway], Clock], App]
+AppFactory = Callable[[Mapping[str, Gateway], Clock], SimulatedApp]
 
 
 @frozen
-class Post:
+class StepPost:
     """A message that the bot posted or edited during a step."""
 
     channel: str
     """The channel, as `#main` or `dm:NAME`."""
     text: str
-    edited: bool
-    before: str = ""
+    is_edited: bool
+    previous_text: str = ""
     """The text before the edit."""
-    answered: str = ""
+    parent_title: str = ""
     """The first line of the message that this one replies to."""
 
 
@@ -83,68 +104,68 @@ class StepResult:
     Its JSON is a stable interface, which other programs read from `convenor play --json`.
     """
 
-    at: datetime
-    by: str | None
+    finished_at: datetime
+    actor: str | None
     """The user's name, or None for a step that no user performs."""
-    said: str
+    line: str
     ok: bool
     code: ErrorCode | None
     text: str
-    posts: tuple[Post, ...]
+    posts: tuple[StepPost, ...]
 
     def to_json(self) -> dict[str, Any]:
         """Return the step as a JSON-serialisable dictionary."""
         return {
-            "at": self.at.isoformat().replace("+00:00", "Z"),
-            "by": self.by,
-            "said": self.said,
+            "at": self.finished_at.isoformat().replace("+00:00", "Z"),
+            "by": self.actor,
+            "said": self.line,
             "ok": self.ok,
             "code": self.code.value if self.code else None,
             "text": self.text,
             "posts": [
-                {"channel": post.channel, "text": post.text, "edited": post.edited} for post in self.posts
+                {"channel": post.channel, "text": post.text, "edited": post.is_edited} for post in self.posts
             ],
         }
 
 
 @frozen
-class _SeenView:
+class _VisibleMessage:
     """A message or private reply that a user can see."""
 
-    order: int
+    sequence: int
     blocks: tuple[Block, ...]
-    reader: UserLocale
-    place: ChannelRef
-    message: Message | None = None
+    locale: UserLocale
+    channel: ChannelRef
+    message: RecordedMessage | None = None
 
-    def names(self, short_id: str) -> bool:
+    def has_short_id(self, short_id: str) -> bool:
         """Return whether the text contains the short id as a whole word."""
         pattern = rf"(?<![\w-]){re.escape(short_id)}(?![\w-]|\.\d)"
-        return re.search(pattern, render_plain_text(self.blocks, self.reader), re.IGNORECASE) is not None
+        return re.search(pattern, render_plain_text(self.blocks, self.locale), re.IGNORECASE) is not None
 
 
 @dataclass(slots=True)
 class Simulation:
     """A driver that runs the application on the console platform with a virtual clock."""
 
-    build: Build
+    build: AppFactory
     clock: VirtualClock
     recorder: RecordingGateway = field(default_factory=RecordingGateway)
-    callers: ConsoleUsers = field(default_factory=ConsoleUsers)
-    _app: App | None = None
-    _private_answers: dict[str, list[_SeenView]] = field(default_factory=dict)
-    _spelt: dict[str, str] = field(default_factory=dict)
+    users: ConsoleUsers = field(default_factory=ConsoleUsers)
+    _app: SimulatedApp | None = None
+    _private_replies: dict[str, list[_VisibleMessage]] = field(default_factory=dict)
+    _display_names: dict[str, str] = field(default_factory=dict)
     """The first spelling of each user's name, by account."""
 
     @property
-    def app(self) -> App:
+    def app(self) -> SimulatedApp:
         """The running application, which is available only while the simulation is open."""
         assert self._app is not None, "the simulation is not open"
         return self._app
 
     async def open(self) -> None:
         """Build and start the application."""
-        self._app = self.build({PLATFORM: self.recorder}, self.clock)
+        self._app = self.build({CONSOLE_PLATFORM: self.recorder}, self.clock)
         await self._app.start()
 
     async def close(self) -> None:
@@ -155,12 +176,14 @@ class Simulation:
 
     # Steps
 
-    async def says(self, name: str, line: str, channel: str = MAIN) -> StepResult:
+    async def send_command(self, name: str, line: str, channel: str = MAIN_CHANNEL) -> StepResult:
         """Send a command as a user, in `#name` or in `dm`, the private conversation with the bot."""
-        self._spell(name, *named(line))
-        return await self._does(name, line, self.callers.says(name, line, where(name, channel)))
+        self._remember_names(name, *list_mentioned_names(line))
+        return await self._execute(
+            name, line, self.users.make_command_request(name, line, make_console_channel(name, channel))
+        )
 
-    async def presses(self, name: str, wanted: str, on: str = "", line: str = "") -> StepResult:
+    async def click_button(self, name: str, label: str, short_id: str = "", line: str = "") -> StepResult:
         """Click the newest button with this label that the user can see.
 
         Args:
@@ -172,128 +195,148 @@ class Simulation:
         Returns:
             The step's result, with the code `NOT_FOUND` if no such button is visible.
         """
-        self._spell(name)
-        line = line or f'press "{wanted}"' + (f" on {on}" if on else "")
-        request = self.pressed(name, wanted, on)
+        self._remember_names(name)
+        line = line or f'press "{label}"' + (f" on {short_id}" if short_id else "")
+        request = self.find_click_request(name, label, short_id)
         if request is None:
-            missing = f"There is no button “{wanted}” in sight" + (f" on {on}." if on else ".")
+            missing = f"There is no button “{label}” in sight" + (f" on {short_id}." if short_id else ".")
             return StepResult(self.clock.now(), name, line, False, ErrorCode.NOT_FOUND, missing, ())
-        return await self._does(name, line, request)
+        return await self._execute(name, line, request)
 
-    def pressed(self, name: str, wanted: str, on: str = "") -> Request | None:
+    def find_click_request(self, name: str, label: str, short_id: str = "") -> Request | None:
         """Return the request that clicking a button would send, or None if the user cannot see it."""
-        match = self._button(name, wanted, on)
+        match = self._find_button(name, label, short_id)
         if match is None:
             return None
         button, visible = match
-        return self.callers.presses(
-            name, button, visible.place, visible.message.ref if visible.message else None
+        return self.users.make_click_request(
+            name, button, visible.channel, visible.message.ref if visible.message else None
         )
 
-    async def fills(self, name: str, form: Form, given: Mapping[str, str], place: ChannelRef) -> StepResult:
+    async def submit_form(
+        self, name: str, form: Form, values: Mapping[str, str], channel: ChannelRef
+    ) -> StepResult:
         """Submit a form as a user."""
-        return await self._does(name, f"form {form.path}", self.callers.fills(name, form, given, place))
+        return await self._execute(
+            name, f"form {form.path}", self.users.make_form_request(name, form, values, channel)
+        )
 
-    async def passes(self, by: timedelta, line: str = "") -> StepResult:
+    async def advance_time(self, duration: timedelta, line: str = "") -> StepResult:
         """Advance the clock, and return what the bot posted in that time."""
-        await pass_time(self.clock, self.app.scheduler, by)
-        return self._step(None, line or f"+{by}", None)
+        await advance_clock(self.clock, self.app.scheduler, duration)
+        return self._make_result(None, line or f"+{duration}", None)
 
-    async def moves(self, name: str, line: str, *, here: bool) -> StepResult:
+    async def set_presence(self, name: str, line: str, *, is_present: bool) -> StepResult:
         """Make a user leave the workspace or return to it, and report that to the engine."""
-        self._spell(name)
-        (self.callers.gone.discard if here else self.callers.gone.add)(account(name))
-        response = await self.app.engine.handle(self.callers.tells(name))
+        self._remember_names(name)
+        (self.users.deactivated.discard if is_present else self.users.deactivated.add)(
+            make_console_account(name)
+        )
+        response = await self.app.engine.handle(self.users.make_status_request(name))
         await self.app.scheduler.run_pending()
         failed = isinstance(response, Reply) and not response.accepted
-        return self._step(None, line, response if failed else None)
+        return self._make_result(None, line, response if failed else None)
 
-    async def changes(self, name: str, line: str, role: str, *, has: bool) -> StepResult:
+    async def set_role(self, name: str, line: str, role: str, *, has_role: bool) -> StepResult:
         """Grant or remove a workspace role.
 
         As on Discord, the engine learns that a user has gained a role only at their next interaction.
         """
-        self._spell(name)
-        holders = self.callers.roles.setdefault(role, set())
-        await self.app.engine.handle(self.callers.counts())
-        (holders.add if has else holders.discard)(account(name))
-        await self.app.engine.handle(self.callers.counts())
-        if has:
-            return self._step(None, line, None)
-        return await self.moves(name, line, here=account(name) not in self.callers.gone)
+        self._remember_names(name)
+        holders = self.users.roles.setdefault(role, set())
+        await self.app.engine.handle(self.users.make_role_counts_request())
+        (holders.add if has_role else holders.discard)(make_console_account(name))
+        await self.app.engine.handle(self.users.make_role_counts_request())
+        if has_role:
+            return self._make_result(None, line, None)
+        return await self.set_presence(
+            name, line, is_present=make_console_account(name) not in self.users.deactivated
+        )
 
-    async def restarts(self) -> StepResult:
+    async def restart(self) -> StepResult:
         """Stop the application, and start it again on the same database."""
         await self.close()
         await self.open()
         await self.app.scheduler.run_pending()
-        return self._step(None, "restart", None)
+        return self._make_result(None, "restart", None)
 
-    def shown(self, channel: ChannelRef) -> str:
+    def format_channel(self, channel: ChannelRef) -> str:
         """Format a channel as `#main` or `dm:NAME`."""
         if not channel.is_private:
             return f"#{channel.channel}"
         user = channel.channel[1:]
-        return f"dm:{self._spelt.get(user, user)}"
+        return f"dm:{self._display_names.get(user, user)}"
 
     # Helpers
 
-    def _spell(self, *names: str) -> None:
+    def _remember_names(self, *names: str) -> None:
         for name in names:
-            self._spelt.setdefault(account(name).user, name)
+            self._display_names.setdefault(make_console_account(name).user, name)
 
-    async def _does(self, name: str, line: str, request: Request) -> StepResult:
-        request = replace(request, known=replace(request.known, has_forms=False))
+    async def _execute(self, name: str, line: str, request: Request) -> StepResult:
+        request = replace(request, platform_info=replace(request.platform_info, has_forms=False))
         if group_names := await list_user_groups(self.app.engine, request):
-            request = self.callers.with_roles(request, group_names)
+            request = self.users.resolve_roles(request, group_names)
         response = await self.app.engine.handle(request)
         if isinstance(response, Reply):
-            visible = _SeenView(self.recorder.next_order(), response.blocks, response.reader, request.channel)
-            self._private_answers.setdefault(account(name).user, []).append(visible)
-        await self.app.scheduler.run_pending()
-        return self._step(name, line, response)
-
-    def _step(self, by: str | None, line: str, answer: Response | None) -> StepResult:
-        posts = tuple(
-            Post(
-                self.shown(message.channel),
-                message.text,
-                message.edited,
-                message.before,
-                self.recorder.answered(message),
+            visible = _VisibleMessage(
+                self.recorder.next_sequence(), response.blocks, response.locale, request.channel
             )
-            for message in self.recorder.take()
+            self._private_replies.setdefault(make_console_account(name).user, []).append(visible)
+        await self.app.scheduler.run_pending()
+        return self._make_result(name, line, response)
+
+    def _make_result(self, actor: str | None, line: str, response: Response | None) -> StepResult:
+        posts = tuple(
+            StepPost(
+                self.format_channel(message.channel),
+                message.text,
+                message.is_edited,
+                message.previous_text,
+                self.recorder.get_parent_title(message),
+            )
+            for message in self.recorder.pop_changes()
         )
         now = self.clock.now()
-        match answer:
+        match response:
             case None:
-                return StepResult(now, by, line, True, None, "", posts)
+                return StepResult(now, actor, line, True, None, "", posts)
             case Form():
                 return StepResult(
-                    now, by, line, False, ErrorCode.INCOMPLETE, plain_form(answer, answer.reader), posts
+                    now,
+                    actor,
+                    line,
+                    False,
+                    ErrorCode.INCOMPLETE,
+                    render_plain_form(response, response.locale),
+                    posts,
                 )
             case Reply():
-                text = render_plain_reply(answer, answer.reader)
-                return StepResult(now, by, line, answer.accepted, answer.why, text, posts)
+                text = render_plain_reply(response, response.locale)
+                return StepResult(now, actor, line, response.accepted, response.error_code, text, posts)
 
-    def _button(self, name: str, wanted: str, on: str) -> tuple[Button, _SeenView] | None:
-        for visible in sorted(self._seen_by(name), key=lambda visible: -visible.order):
-            if on and not visible.names(on):
+    def _find_button(self, name: str, label: str, short_id: str) -> tuple[Button, _VisibleMessage] | None:
+        for visible in sorted(self._iter_visible(name), key=lambda visible: -visible.sequence):
+            if short_id and not visible.has_short_id(short_id):
                 continue
             for button in list_buttons(visible.blocks):
-                if _as_typed(format_text(button.label, visible.reader, PlainMarkup())) == _as_typed(wanted):
+                if _normalize_label(
+                    format_text(button.label, visible.locale, PlainMarkup())
+                ) == _normalize_label(label):
                     return button, visible
         return None
 
-    def _seen_by(self, name: str) -> Iterator[_SeenView]:
-        yield from self._private_answers.get(account(name).user, ())
-        private = ChannelRef.private(account(name))
+    def _iter_visible(self, name: str) -> Iterator[_VisibleMessage]:
+        yield from self._private_replies.get(make_console_account(name).user, ())
+        private = ChannelRef.private(make_console_account(name))
         for message in self.recorder.messages.values():
             if not message.channel.is_private or message.channel == private:
-                content = message.view
-                yield _SeenView(message.order, content.blocks, content.reader, message.channel, message)
+                content = message.content
+                yield _VisibleMessage(
+                    message.sequence, content.blocks, content.locale, message.channel, message
+                )
 
 
-def _as_typed(label: str) -> str:
+def _normalize_label(label: str) -> str:
     """Ignore letter case, and the invisible marks that isolate a Latin name in Arabic text."""
-    return sanitize(label).casefold()
+    return sanitize_text(label).casefold()

@@ -13,23 +13,23 @@ class LineStyle(Enum):
     """The style of an output line. Colour is never the only carrier of meaning."""
 
     PLAIN = "plain"
-    HEAD = "head"
+    HEADING = "head"
     """A line that says where a message was posted."""
     NOTE = "note"
     """A message from the console itself."""
-    TROUBLE = "trouble"
+    ERROR = "trouble"
 
 
 @frozen
-class Candidate:
+class CompletionCandidate:
     """A completion, whose `text` replaces the last `length` characters of the line."""
 
     text: str
     length: int
-    about: str = ""
+    description: str = ""
 
 
-Complete = Callable[[str], Awaitable[Sequence[Candidate]]]
+CompletionSource = Callable[[str], Awaitable[Sequence[CompletionCandidate]]]
 """A function that lists the completions of a line."""
 
 
@@ -44,7 +44,7 @@ class Terminal(Protocol):
     def write(self, text: str, style: LineStyle = LineStyle.PLAIN) -> None:
         """Write text, followed by a line break."""
 
-    async def read(self, prompt: str) -> str:
+    async def read_line(self, prompt: str) -> str:
         """Read a line of input.
 
         Raises:
@@ -53,7 +53,9 @@ class Terminal(Protocol):
         """
         ...
 
-    async def ask(self, prompt: str, value: str, choices: Sequence[str], *, long: bool) -> str:
+    async def prompt_field(
+        self, prompt: str, default: str, choices: Sequence[str], *, multiline: bool
+    ) -> str:
         """Prompt for the value of one form field. Pressing Enter keeps the default.
 
         Raises:

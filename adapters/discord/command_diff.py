@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, Final
 
-_COMPARED: Final = (
+_COMPARED_FIELDS: Final = (
     "name description name_localizations description_localizations options required choices value autocomplete"
     " max_length min_value max_value contexts integration_types default_member_permissions type"
 ).split()
 """The command fields that we set. Discord adds others, which are ignored."""
 
 
-def differences(ours: Iterable[Mapping[str, Any]], theirs: Iterable[Mapping[str, Any]]) -> str:
+def describe_command_diff(local: Iterable[Mapping[str, Any]], registered: Iterable[Mapping[str, Any]]) -> str:
     """Describe how the registered commands differ from the local ones, or return "" if they match."""
-    expected, actual = _by_name(ours), _by_name(theirs)
+    expected, actual = _index_commands(local), _index_commands(registered)
     groups = (
         ("it does not know {}", expected.keys() - actual.keys()),
         ("it knows {}, which we do not have", actual.keys() - expected.keys()),
@@ -28,20 +28,18 @@ def differences(ours: Iterable[Mapping[str, Any]], theirs: Iterable[Mapping[str,
     )
 
 
-def _by_name(commands: Iterable[Mapping[str, Any]]) -> dict[tuple[int, str], Any]:
+def _index_commands(commands: Iterable[Mapping[str, Any]]) -> dict[tuple[int, str], Any]:
     """Map each command's type and name to its normalised payload."""
-    return {
-        (int(command.get("type", 1)), str(command["name"])): _without_empty(command) for command in commands
-    }
+    return {(int(command.get("type", 1)), str(command["name"])): _normalize(command) for command in commands}
 
 
-def _without_empty(value: Any) -> Any:
+def _normalize(value: Any) -> Any:
     """Drop empty and uncompared fields and sort lists of integers, so that payloads can be compared."""
     match value:
         case {"name": _}:
-            return {key: _without_empty(value[key]) for key in _COMPARED if value.get(key)}
+            return {key: _normalize(value[key]) for key in _COMPARED_FIELDS if value.get(key)}
         case list():
-            values = [_without_empty(item) for item in value]
+            values = [_normalize(item) for item in value]
             return sorted(values) if all(isinstance(item, int) for item in values) else values
         case _:
             return value

@@ -1,24 +1,23 @@
 """Conversion of suggested commands to Discord's syntax: named options and clickable command mentions."""
 
 from __future__ import annotations
+
 import re
-from collections.abc import Iterable
-from collections.abc import Mapping
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
-from typing import Any
-from typing import Final
+from typing import Any, Final
+
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
-from bot.i18n.catalog import translate
-from bot.i18n.input_words import reading_in
+from bot.i18n.catalog import translate_text
+from bot.i18n.input_words import use_input_languages
 from bot.parse import tokenizer
-from bot.parse.binder import bind
-from bot.parse.command_finder import ROOT
+from bot.parse.binder import bind_tokens
+from bot.parse.command_finder import ROOT_COMMAND
 
-LINE: Final = "line"
+LINE_OPTION: Final = "line"
 """The name of the `/wg` option that accepts any command line."""
-_OPTIONAL: Final = re.compile(r" \[[^\s:]+:…\]")
+_OPTIONAL_ARGUMENT: Final = re.compile(r" \[[^\s:]+:…\]")
 """An optional argument in a usage line. Discord's command picker lists these itself."""
 
 
@@ -26,18 +25,18 @@ _OPTIONAL: Final = re.compile(r" \[[^\s:]+:…\]")
 class CommandMentions:
     """The signatures and Discord ids that are needed to format a command as a clickable mention."""
 
-    specs: Mapping[str, CommandSignature] = field(default_factory=dict)
+    signatures: Mapping[str, CommandSignature] = field(default_factory=dict)
     """Command signatures, keyed by both path and slash command name."""
-    ids: dict[str, str] = field(default_factory=dict)
+    command_ids: dict[str, str] = field(default_factory=dict)
     """Discord's command ids by name. Empty until the commands have been synced."""
 
-    def learn(self, commands: Iterable[Mapping[str, Any]]) -> None:
+    def store_ids(self, commands: Iterable[Mapping[str, Any]]) -> None:
         """Store the ids of the slash commands in a list returned by Discord."""
-        self.ids.update(
+        self.command_ids.update(
             {str(command["name"]): str(command["id"]) for command in commands if command.get("type", 1) == 1}
         )
 
-    def read(self, code: str, language: str) -> tuple[str, str]:
+    def split_command(self, code: str, language: str) -> tuple[str, str]:
         """Split a code span into a slash command name and its options, written as `name:value`.
 
         Parameter names are in `language`, both in `code` and in the result. A command that has no slash
@@ -45,9 +44,9 @@ class CommandMentions:
         """
         if not code.startswith("/") and '"' not in code:
             return "", code  # Fast path: most code spans are short ids or names.
-        line = _OPTIONAL.sub("", code.removeprefix("/"))
+        line = _OPTIONAL_ARGUMENT.sub("", code.removeprefix("/"))
         try:
-            tokens = tokenizer.tokenize(line)
+            tokens = tokenizer.tokenize_line(line)
         except tokenizer.UnclosedQuoteError:
             return "", code
         if not code.startswith("/"):
@@ -57,35 +56,41 @@ class CommandMentions:
         if match is None:
             return "", code
         signature, rest = match
-        with reading_in(language):
-            binding = bind(signature, rest)
+        with use_input_languages(language):
+            binding = bind_tokens(signature, rest)
         arguments, option_names = binding.arguments, [param.name for param in signature.form_params]
-        if binding.unbound or not signature.command.get_slash_name() or not arguments.keys() <= {*option_names}:
-            return ROOT, f"{LINE}:{line}"
+        if (
+            binding.unbound
+            or not signature.command.get_slash_name()
+            or not arguments.keys() <= {*option_names}
+        ):
+            return ROOT_COMMAND, f"{LINE_OPTION}:{line}"
         pairs = (
-            translate(f"{name}:", language) + arguments[name] for name in option_names if name in arguments
+            translate_text(f"{name}:", language) + arguments[name]
+            for name in option_names
+            if name in arguments
         )
         return signature.command.get_slash_name(), " ".join(pairs)
 
     def _find_command(
-        self, words: Sequence[tokenizer.Token]
+        self, tokens: Sequence[tokenizer.Token]
     ) -> tuple[CommandSignature, Sequence[tokenizer.Token]] | None:
         """Return the longest command that the tokens start with, and the remaining tokens."""
-        for length in range(len(words), 0, -1):
-            name, rest = " ".join(token.raw for token in words[:length]), words[length:]
-            if name not in self.specs:
+        for length in range(len(tokens), 0, -1):
+            name, rest = " ".join(token.raw for token in tokens[:length]), tokens[length:]
+            if name not in self.signatures:
                 continue
             # `/poll shwo` has a mistyped verb. A poll question would be quoted.
             may_be_verb = length == 1 and rest and not (rest[0].is_quoted or rest[0].name)
-            if not may_be_verb or not any(path.startswith(f"{name} ") for path in self.specs):
-                return self.specs[name], rest
+            if not may_be_verb or not any(path.startswith(f"{name} ") for path in self.signatures):
+                return self.signatures[name], rest
         return None
 
-    def link(self, name: str) -> str:
+    def format_mention(self, name: str) -> str:
         """Format a clickable command mention, or return "" if the command's id is unknown."""
-        command_id = self.ids.get(name)
+        command_id = self.command_ids.get(name)
         return f"</{name}:{command_id}>" if command_id else ""
 
 
-UNTOLD: Final = CommandMentions()
+NO_COMMAND_MENTIONS: Final = CommandMentions()
 """An empty instance, which leaves commands in their platform-neutral syntax."""

@@ -13,42 +13,42 @@ from typing import Any, Final
 import discord
 
 from adapters.discord import internals
-from adapters.discord.errors import CONNECTION_ERRORS, UNREADABLE
-from adapters.discord.interaction import name_of
+from adapters.discord.errors import CONNECTION_ERRORS, MALFORMED_RESPONSE_ERRORS
+from adapters.discord.interaction import get_display_name
 from adapters.discord.internals import Route
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.models.arguments import split_list
-from bot.models.interactions import Request, UserGroup, UserGroupFailure, handle, mention
-from bot.rendering.formatter import sanitize
+from bot.models.interactions import Request, UserGroup, UserGroupFailure, assign_handle, format_handle
+from bot.rendering.formatter import sanitize_text
 
 log = logging.getLogger(__name__)
 
-WITHIN: Final = 1.0
+LOOKUP_TIMEOUT_SECONDS: Final = 1.0
 """How long to wait for a lookup. After that, ids are shown instead of names."""
-MOST: Final = 20
+MAX_LOOKUPS: Final = 20
 """The maximum number of names looked up for one request."""
-REMEMBERED: Final = 2000
+MAX_CACHED_NAMES: Final = 2000
 _MENTION: Final = re.compile(r"<(@&|@|#)!?([0-9]{1,20})>")
 """A role, user or channel mention."""
 _EMOJI: Final = re.compile(r"<a?(:\w{1,32}:)[0-9]{1,20}>")
-_TIME: Final = re.compile(r"<t:(-?[0-9]{1,12})(?::[A-Za-z])?>")
+_TIMESTAMP: Final = re.compile(r"<t:(-?[0-9]{1,12})(?::[A-Za-z])?>")
 """Discord's timestamp markup, which users paste from timestamp generators."""
-_COMMAND: Final = re.compile(r"<(/[^<>:]{1,100}):[0-9]{1,20}>")
-_FAULTS: Final = (discord.DiscordException, *CONNECTION_ERRORS, *UNREADABLE)
-Mentioned = tuple[str, str]
+_COMMAND_MENTION: Final = re.compile(r"<(/[^<>:]{1,100}):[0-9]{1,20}>")
+_LOOKUP_ERRORS: Final = (discord.DiscordException, *CONNECTION_ERRORS, *MALFORMED_RESPONSE_ERRORS)
+MentionKey = tuple[str, str]
 """A mention's prefix (`@`, `@&` or `#`) and id."""
 
 
 @frozen
-class _Named:
+class _DirectoryEntry:
     name: str
-    bot: bool = False
-    takes_posts: bool = False
+    is_bot: bool = False
+    is_forum: bool = False
 
 
-class Directory:
+class DiscordDirectory:
     """Lookups of users, roles and channels, with an in-memory cache of names.
 
     `client` is set after login. A failed lookup is never raised: the request goes on without the name.
@@ -56,9 +56,9 @@ class Directory:
 
     def __init__(self) -> None:
         self.client: discord.Client | None = None
-        self._known: dict[tuple[str, Mentioned], _Named] = {}
+        self._cache: dict[tuple[str, MentionKey], _DirectoryEntry] = {}
 
-    async def of(self, request: Request, resolved: Any) -> Request:
+    async def resolve_mentions(self, request: Request, resolved: Any) -> Request:
         """Replace the mentions in a request with names, and record the users and roles that they refer to.
 
         A request from a forum post is also marked as such.
@@ -67,157 +67,164 @@ class Directory:
             request: The request to complete.
             resolved: The interaction's `resolved` data. Names that it contains are not fetched.
         """
-        request = await self._placed(request)
-        if not any("<" in text for text in (request.line, *request.given.values())):
+        request = await self._add_forum_info(request)
+        if not any("<" in text for text in (request.line, *request.arguments.values())):
             return request
-        guild_id = request.channel.space
-        mentions = dict.fromkeys(_MENTION.findall(" ".join((request.line, *request.given.values()))))
-        included = _resolved_names(resolved)
-        await self._ask([key for key in mentions if key not in included][:MOST], guild_id)
-        entries = {key: included.get(key) or self._known.get((guild_id, key), _Named("")) for key in mentions}
-        return _readable(request, entries)
+        guild_id = request.channel.workspace
+        mentions = dict.fromkeys(_MENTION.findall(" ".join((request.line, *request.arguments.values()))))
+        included = _parse_resolved(resolved)
+        await self._fetch_names([key for key in mentions if key not in included][:MAX_LOOKUPS], guild_id)
+        entries = {
+            key: included.get(key) or self._cache.get((guild_id, key), _DirectoryEntry(""))
+            for key in mentions
+        }
+        return _replace_mentions(request, entries)
 
-    async def _placed(self, request: Request) -> Request:
+    async def _add_forum_info(self, request: Request) -> Request:
         """Add the forum's name to a request from a forum post, and mark the channel as accepting only posts."""
         location = request.channel
         if not location.thread:
             return request
-        await self._ask([("#", location.channel)], location.space)
-        parent = self._known.get((location.space, ("#", location.channel)))
-        if parent is None or not parent.takes_posts:
+        await self._fetch_names([("#", location.channel)], location.workspace)
+        parent = self._cache.get((location.workspace, ("#", location.channel)))
+        if parent is None or not parent.is_forum:
             return request
-        info = replace(request.known, takes_no_messages=True, channel=parent.name)
-        return replace(request, known=info)
+        info = replace(request.platform_info, is_forum=True, channel_name=parent.name)
+        return replace(request, platform_info=info)
 
-    async def with_roles(self, request: Request, typed: Sequence[str]) -> Request:
+    async def resolve_roles(self, request: Request, words: Sequence[str]) -> Request:
         """Resolve role names that were typed without a mention, and add each role's member count."""
-        info, guild_id, client = request.known, request.channel.space, self.client
-        if client is None or not guild_id or not (typed or info.user_groups):
+        info, guild_id, client = request.platform_info, request.channel.workspace, self.client
+        if client is None or not guild_id or not (words or info.user_groups):
             return request
         roles = dict(info.user_groups)
         try:
-            async with asyncio.timeout(WITHIN):
+            async with asyncio.timeout(LOOKUP_TIMEOUT_SECONDS):
                 if any(
-                    word.startswith("@") and word not in roles and word not in info.mentions for word in typed
+                    word.startswith("@") and word not in roles and word not in info.mentions for word in words
                 ):
-                    for role in await _roles(client, guild_id):
-                        word = handle(sanitize(role.name))
-                        if word in typed and not role.is_default():
+                    for role in await _list_roles(client, guild_id):
+                        word = format_handle(sanitize_text(role.name))
+                        if word in words and not role.is_default():
                             roles[word] = UserGroup(
-                                name=word, unread=UserGroupFailure.NEVER, mark=str(role.id)
+                                name=word, failure=UserGroupFailure.UNSUPPORTED, platform_role_id=str(role.id)
                             )
-                counts = await (await _guild(client, guild_id)).role_member_counts() if roles else {}
+                counts = await (await _get_guild(client, guild_id)).role_member_counts() if roles else {}
                 member_counts = {str(role.id): count for role, count in counts.items()}
-        except _FAULTS as error:
+        except _LOOKUP_ERRORS as error:
             log.warning("roles not counted: %s", type(error).__name__, extra={"action": "roles_unknown"})
             member_counts = {}
         counted = {
-            word: replace(role, people=member_counts.get(role.mark, 0)) for word, role in roles.items()
+            word: replace(role, member_count=member_counts.get(role.platform_role_id, 0))
+            for word, role in roles.items()
         }
-        return replace(request, known=replace(info, user_groups=counted))
+        return replace(request, platform_info=replace(info, user_groups=counted))
 
-    async def has_roles(self, guild: str) -> bool:
+    async def has_assignable_roles(self, guild_id: str) -> bool:
         """Return whether the guild has a role other than @everyone and managed roles.
 
         Returns True if the lookup fails.
         """
-        if self.client is None or not guild:
+        if self.client is None or not guild_id:
             return False
         try:
-            async with asyncio.timeout(WITHIN):
-                roles = await _roles(self.client, guild)
-        except _FAULTS:
+            async with asyncio.timeout(LOOKUP_TIMEOUT_SECONDS):
+                roles = await _list_roles(self.client, guild_id)
+        except _LOOKUP_ERRORS:
             return True  # Keep the role field. At worst, its list is empty.
         return any(not role.is_default() and not role.managed for role in roles)
 
-    async def called(self, request: Request, typed: Sequence[str]) -> Request:
+    async def resolve_user_names(self, request: Request, words: Sequence[str]) -> Request:
         """Resolve user names that were typed without a mention.
 
         A name is resolved only if it matches exactly one member who is not a bot.
         """
-        known_words = {*request.known.mentions, *request.known.user_groups}
-        names = [name for word in typed for name in split_list(word) if name not in known_words]
-        info, guild_id, client = request.known, request.channel.space, self.client
+        known_words = {*request.platform_info.mentions, *request.platform_info.user_groups}
+        names = [name for word in words for name in split_list(word) if name not in known_words]
+        info, guild_id, client = request.platform_info, request.channel.workspace, self.client
         accounts: dict[str, AccountRef] = {}
         display_names: dict[AccountRef, str] = {}
         if client is None or not guild_id:
             return request
-        for name in names[:MOST]:
+        for name in names[:MAX_LOOKUPS]:
             route = Route("GET", "/guilds/{guild_id}/members/search", guild_id=guild_id)
             try:
-                async with asyncio.timeout(WITHIN):
+                async with asyncio.timeout(LOOKUP_TIMEOUT_SECONDS):
                     params = {"query": name.removeprefix("@"), "limit": 10}
-                    results: Any = await internals.request(client, route, params=params)
-            except _FAULTS as error:
+                    results: Any = await internals.send_request(client, route, params=params)
+            except _LOOKUP_ERRORS as error:
                 log.warning("a name not found: %s", type(error).__name__, extra={"action": "names_unknown"})
                 break
             members = [member for member in results if not member["user"].get("bot")]
             if len(members) == 1:
                 account = AccountRef(PLATFORM, "", str(members[0]["user"]["id"]))
-                accounts[name], display_names[account] = account, name_of(members[0], members[0]["user"])
+                accounts[name], display_names[account] = (
+                    account,
+                    get_display_name(members[0], members[0]["user"]),
+                )
         if not accounts:
             return request
         info = replace(info, mentions={**info.mentions, **accounts}, names={**info.names, **display_names})
-        return replace(request, known=info)
+        return replace(request, platform_info=info)
 
-    async def _ask(self, wanted: Iterable[Mentioned], guild: str) -> None:
+    async def _fetch_names(self, keys: Iterable[MentionKey], guild_id: str) -> None:
         client = self.client
-        uncached = [key for key in wanted if (guild, key) not in self._known]
+        uncached = [key for key in keys if (guild_id, key) not in self._cache]
         if client is None or not uncached:
             return
         try:
-            async with asyncio.timeout(WITHIN):
-                await asyncio.gather(*(self._one(client, key, guild) for key in uncached))
+            async with asyncio.timeout(LOOKUP_TIMEOUT_SECONDS):
+                await asyncio.gather(*(self._fetch_name(client, key, guild_id) for key in uncached))
         except TimeoutError:
             log.warning("names not known in time", extra={"action": "names_unknown"})
 
-    async def _one(self, client: discord.Client, each: Mentioned, guild: str) -> None:
+    async def _fetch_name(self, client: discord.Client, key: MentionKey, guild_id: str) -> None:
         """Fetch and cache one name. Errors are logged, so that concurrent lookups are not lost."""
-        prefix, entity_id = each
+        prefix, entity_id = key
         try:
             match prefix:
                 case "#":
                     channel = client.get_channel(int(entity_id)) or await client.fetch_channel(int(entity_id))
-                    name = sanitize(getattr(channel, "name", None) or "")
-                    entry = _Named(name, takes_posts=isinstance(channel, discord.ForumChannel))
+                    name = sanitize_text(getattr(channel, "name", None) or "")
+                    entry = _DirectoryEntry(name, is_forum=isinstance(channel, discord.ForumChannel))
                 case "@&":
-                    roles = await _roles(client, guild) if guild else ()
-                    entry = _Named(
-                        next((sanitize(role.name) for role in roles if role.id == int(entity_id)), "")
+                    roles = await _list_roles(client, guild_id) if guild_id else ()
+                    entry = _DirectoryEntry(
+                        next((sanitize_text(role.name) for role in roles if role.id == int(entity_id)), "")
                     )
-                case _ if guild:
-                    member = await (await _guild(client, guild)).fetch_member(int(entity_id))
-                    entry = _Named(sanitize(member.display_name), member.bot)
+                case _ if guild_id:
+                    member = await (await _get_guild(client, guild_id)).fetch_member(int(entity_id))
+                    entry = _DirectoryEntry(sanitize_text(member.display_name), member.bot)
                 case _:
                     user = await client.fetch_user(int(entity_id))
-                    entry = _Named(sanitize(user.display_name), user.bot)
-        except _FAULTS as error:
+                    entry = _DirectoryEntry(sanitize_text(user.display_name), user.bot)
+        except _LOOKUP_ERRORS as error:
             log.warning("a name not known: %s", type(error).__name__, extra={"action": "names_unknown"})
             return
-        if len(self._known) >= REMEMBERED:
-            self._known.clear()
-        self._known[guild, each] = entry
+        if len(self._cache) >= MAX_CACHED_NAMES:
+            self._cache.clear()
+        self._cache[guild_id, key] = entry
 
 
-async def _guild(client: discord.Client, guild: str) -> discord.Guild:
+async def _get_guild(client: discord.Client, guild_id: str) -> discord.Guild:
     """Return the cached guild, or fetch it. In HTTP mode discord.py caches no guilds."""
-    return client.get_guild(int(guild)) or await client.fetch_guild(int(guild), with_counts=False)
+    return client.get_guild(int(guild_id)) or await client.fetch_guild(int(guild_id), with_counts=False)
 
 
-async def _roles(client: discord.Client, guild_id: str) -> Sequence[discord.Role]:
+async def _list_roles(client: discord.Client, guild_id: str) -> Sequence[discord.Role]:
     """Return the guild's roles.
 
     Every guild has at least one role, so an empty list means that the cache is not filled yet.
     """
-    guild = await _guild(client, guild_id)
+    guild = await _get_guild(client, guild_id)
     return guild.roles or await guild.fetch_roles()
 
 
-def _called(thing: Mapping[str, Any]) -> str:
-    return sanitize(str(thing.get("name") or ""))
+def _read_name(entity: Mapping[str, Any]) -> str:
+    return sanitize_text(str(entity.get("name") or ""))
 
 
-def _resolved_names(resolved: Any) -> dict[Mentioned, _Named]:
+def _parse_resolved(resolved: Any) -> dict[MentionKey, _DirectoryEntry]:
     """Extract the names from an interaction's `resolved` data, ignoring malformed parts."""
 
     def read_section(name: str) -> dict[str, Mapping[str, Any]]:
@@ -231,18 +238,23 @@ def _resolved_names(resolved: Any) -> dict[Mentioned, _Named]:
     members = read_section("members")
     return {
         **{
-            ("#", entity_id): _Named(_called(channel))
+            ("#", entity_id): _DirectoryEntry(_read_name(channel))
             for entity_id, channel in read_section("channels").items()
         },
-        **{("@&", entity_id): _Named(_called(role)) for entity_id, role in read_section("roles").items()},
         **{
-            ("@", entity_id): _Named(name_of(members.get(entity_id, {}), user), bool(user.get("bot")))
+            ("@&", entity_id): _DirectoryEntry(_read_name(role))
+            for entity_id, role in read_section("roles").items()
+        },
+        **{
+            ("@", entity_id): _DirectoryEntry(
+                get_display_name(members.get(entity_id, {}), user), bool(user.get("bot"))
+            )
             for entity_id, user in read_section("users").items()
         },
     }
 
 
-def _moment(match: re.Match[str]) -> str:
+def _format_timestamp(match: re.Match[str]) -> str:
     """Format timestamp markup as a UTC time that the date parser accepts."""
     try:
         return f"{datetime.fromtimestamp(int(match[1]), UTC):%Y-%m-%d %H:%M} UTC"
@@ -250,32 +262,36 @@ def _moment(match: re.Match[str]) -> str:
         return match[0]
 
 
-def _readable(request: Request, names: Mapping[Mentioned, _Named]) -> Request:
+def _replace_mentions(request: Request, entries: Mapping[MentionKey, _DirectoryEntry]) -> Request:
     """Replace mentions with their names, or with ids if unknown, and other markup with plain text."""
-    words: dict[Mentioned, str] = {}
+    words: dict[MentionKey, str] = {}
     accounts: dict[str, AccountRef] = {}
     roles: dict[str, UserGroup] = {}
-    for (prefix, entity_id), entry in sorted(names.items(), key=lambda item: item[0][0] != "@&"):
+    for (prefix, entity_id), entry in sorted(entries.items(), key=lambda item: item[0][0] != "@&"):
         if prefix == "@&":
-            word = handle(entry.name or entity_id)
+            word = format_handle(entry.name or entity_id)
             # A role's members are not read, because that requires the full member list.
-            roles[word] = UserGroup(name=word, unread=UserGroupFailure.NEVER, mark=entity_id)
+            roles[word] = UserGroup(
+                name=word, failure=UserGroupFailure.UNSUPPORTED, platform_role_id=entity_id
+            )
         elif prefix == "@":
-            word = mention(AccountRef(PLATFORM, "", entity_id), entry.name, accounts, roles)
+            word = assign_handle(AccountRef(PLATFORM, "", entity_id), entry.name, accounts, roles)
         else:
             word = f"#{entry.name or entity_id}"
         words[prefix, entity_id] = word
 
     def replace_markup(text: str) -> str:
         text_with_names = _MENTION.sub(lambda match: words[match[1], match[2]], text)
-        return _COMMAND.sub(r"\1", _EMOJI.sub(r"\1", _TIME.sub(_moment, text_with_names)))
+        return _COMMAND_MENTION.sub(
+            r"\1", _EMOJI.sub(r"\1", _TIMESTAMP.sub(_format_timestamp, text_with_names))
+        )
 
     info = replace(
-        request.known,
+        request.platform_info,
         mentions=accounts,
-        names={account: name for account in accounts.values() if (name := names["@", account.user].name)},
-        bots=frozenset(account for account in accounts.values() if names["@", account.user].bot),
+        names={account: name for account in accounts.values() if (name := entries["@", account.user].name)},
+        bots=frozenset(account for account in accounts.values() if entries["@", account.user].is_bot),
         user_groups=roles,
     )
-    arguments = {name: replace_markup(value) for name, value in request.given.items()}
-    return replace(request, line=replace_markup(request.line), given=arguments, known=info)
+    arguments = {name: replace_markup(value) for name, value in request.arguments.items()}
+    return replace(request, line=replace_markup(request.line), arguments=arguments, platform_info=info)

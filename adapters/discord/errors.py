@@ -10,43 +10,43 @@ from typing import Any, Final
 import aiohttp
 import discord
 
-from adapters.discord.rate_limit import retry_after
+from adapters.discord.rate_limit import parse_retry_after
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
-from bot.rendering.truncation import truncate
+from bot.rendering.truncation import truncate_text
 
 CONNECTION_ERRORS: Final = (aiohttp.ClientError, OSError)
 """Exceptions raised when a connection fails or times out."""
-UNREADABLE: Final = (KeyError, TypeError)
+MALFORMED_RESPONSE_ERRORS: Final = (KeyError, TypeError)
 """Exceptions that discord.py raises when a response lacks a field. The request itself succeeded."""
-ANSWERED: Final = 40060
+ALREADY_ACKNOWLEDGED: Final = 40060
 """Error code: the interaction has already been acknowledged."""
-ARCHIVED: Final = 50083
+THREAD_ARCHIVED: Final = 50083
 """Error code: the thread is archived."""
-REFUSED: Final = (
+LOGIN_FAILURE_MESSAGE: Final = (
     "Discord refuses DISCORD_TOKEN. Copy it again from the Bot page of your application, at"
     " discord.com/developers/applications. Then start Convenor again."
 )
-HAS_THREAD: Final = 160004
+THREAD_ALREADY_CREATED: Final = 160004
 """Error code: the message already has a thread."""
-NO_COMMON_SERVER: Final = 50278
+NO_MUTUAL_GUILDS: Final = 50278
 """Error code: the bot and the user share no guild. Either of them may have been removed."""
-_REASON: Final = 100
+_MAX_REASON_LENGTH: Final = 100
 """The number of characters kept from Discord's error text."""
-_TOO_FAST: Final = 40003
+_OPENING_DMS_TOO_FAST: Final = 40003
 """Error code: the bot is opening direct messages too fast."""
-_LATER: Final = 60.0
+_DEFAULT_RETRY_SECONDS: Final = 60.0
 """The delay to use if Discord sends no Retry-After header."""
-_HINDRANCES: Final = {
+_FAILURES_BY_CODE: Final = {
     10003: DeliveryFailure.NO_CHANNEL,
     10004: DeliveryFailure.NO_CHANNEL,
     10008: DeliveryFailure.DELETED,
     40058: DeliveryFailure.POSTS_ONLY,
-    50001: DeliveryFailure.SHUT_OUT,
+    50001: DeliveryFailure.NO_ACCESS,
     50008: DeliveryFailure.POSTS_ONLY,
-    50007: DeliveryFailure.CLOSED,
-    50013: DeliveryFailure.SHUT_OUT,
-    NO_COMMON_SERVER: DeliveryFailure.NO_SHARED_SERVER,
-    50035: DeliveryFailure.UNFIT,
+    50007: DeliveryFailure.RECIPIENT_REFUSED,
+    50013: DeliveryFailure.NO_ACCESS,
+    NO_MUTUAL_GUILDS: DeliveryFailure.NO_SHARED_SERVER,
+    50035: DeliveryFailure.INVALID_MESSAGE,
     160005: DeliveryFailure.LOCKED,
     200000: DeliveryFailure.BLOCKED,
     200001: DeliveryFailure.BLOCKED,
@@ -58,46 +58,50 @@ _HINDRANCES: Final = {
 class DiscordApiError(GatewayError):
     """A request that Discord rejected. `code` is Discord's JSON error code."""
 
-    def __init__(self, message: str, code: int, **more: Any) -> None:
-        super().__init__(message, **more)
+    def __init__(self, message: str, code: int, **kwargs: Any) -> None:
+        super().__init__(message, **kwargs)
         self.code = code
 
 
-class Unreadable(GatewayError):
+class MalformedResponseError(GatewayError):
     """A response that cannot be parsed, although Discord carried out the request."""
 
 
 @contextmanager
-def translated() -> Iterator[None]:
+def translate_errors() -> Iterator[None]:
     """Convert the exceptions of a Discord API call to `GatewayError`."""
     try:
         yield
     except discord.RateLimited as error:
         raise GatewayError("rate limited", retry_after=error.retry_after) from error
     except discord.HTTPException as error:
-        raise _fault(error) from error
+        raise _make_gateway_error(error) from error
     except (aiohttp.ClientConnectorError, ConnectionRefusedError) as error:
-        raise GatewayError("Discord cannot be reached", away=True) from error
-    except UNREADABLE as error:
-        raise Unreadable(
-            f"Discord's answer cannot be read: {error!r}", fate=DeliveryOutcome.UNKNOWN
+        raise GatewayError("Discord cannot be reached", is_outage=True) from error
+    except MALFORMED_RESPONSE_ERRORS as error:
+        raise MalformedResponseError(
+            f"Discord's answer cannot be read: {error!r}", outcome=DeliveryOutcome.UNKNOWN
         ) from error
     except CONNECTION_ERRORS as error:
         raise GatewayError(
-            f"the connection was cut: {type(error).__name__}", fate=DeliveryOutcome.UNKNOWN, away=True
+            f"the connection was cut: {type(error).__name__}", outcome=DeliveryOutcome.UNKNOWN, is_outage=True
         ) from error
 
 
-def _fault(refused: discord.HTTPException) -> GatewayError:
-    if refused.status == HTTPStatus.UNAUTHORIZED:
-        return GatewayError(REFUSED, away=True)
-    message = f"{truncate(refused.text, _REASON)} (HTTP {refused.status}, code {refused.code})".strip()
-    if refused.status >= 500:
-        return GatewayError(message, fate=DeliveryOutcome.UNKNOWN, away=True)
-    if refused.code == _TOO_FAST:
-        return GatewayError(message, retry_after=retry_after(refused.response.headers) or _LATER)
-    failure = _HINDRANCES.get(refused.code)
+def _make_gateway_error(error: discord.HTTPException) -> GatewayError:
+    if error.status == HTTPStatus.UNAUTHORIZED:
+        return GatewayError(LOGIN_FAILURE_MESSAGE, is_outage=True)
+    message = (
+        f"{truncate_text(error.text, _MAX_REASON_LENGTH)} (HTTP {error.status}, code {error.code})".strip()
+    )
+    if error.status >= 500:
+        return GatewayError(message, outcome=DeliveryOutcome.UNKNOWN, is_outage=True)
+    if error.code == _OPENING_DMS_TOO_FAST:
+        return GatewayError(
+            message, retry_after=parse_retry_after(error.response.headers) or _DEFAULT_RETRY_SECONDS
+        )
+    failure = _FAILURES_BY_CODE.get(error.code)
     # A response without an error code comes from a proxy in front of Discord.
-    is_unavailable = refused.status == 403 and refused.code == 0
-    permanent = (refused.status in (400, 403, 404) and refused.code != 0) or failure is not None
-    return DiscordApiError(message, refused.code, permanent=permanent, hindrance=failure, away=is_unavailable)
+    is_unavailable = error.status == 403 and error.code == 0
+    permanent = (error.status in (400, 403, 404) and error.code != 0) or failure is not None
+    return DiscordApiError(message, error.code, permanent=permanent, hindrance=failure, away=is_unavailable)

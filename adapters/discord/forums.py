@@ -9,64 +9,68 @@ import discord
 
 from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
-from adapters.discord.limits import THREAD
-from adapters.discord.markup import PLAIN
-from adapters.discord.rendering import Notice
+from adapters.discord.limits import MAX_THREAD_NAME_LENGTH
+from adapters.discord.markup import PLAIN_MARKUP
+from adapters.discord.rendering import NotificationMessage
 from bot.addresses import ChannelRef
 from bot.blocks import Tone
 from bot.i18n import Text
 from bot.models.interactions import MessageContent
 from bot.rendering.formatter import format_text
-from bot.rendering.truncation import truncate
+from bot.rendering.truncation import truncate_text
 
-_CHANNEL: Final = "/channels/{channel_id}"
-_POSTS: Final = "/channels/{channel_id}/threads"
-_TAGS: Final = 5
+_CHANNEL_ROUTE: Final = "/channels/{channel_id}"
+_THREADS_ROUTE: Final = "/channels/{channel_id}/threads"
+_MAX_TAGS: Final = 5
 """Discord's limit on the tags of one post."""
-_IS_PINNED: Final = 1 << 1
-_STATES: Final[Mapping[Tone, Text]] = {
+_PINNED_FLAG: Final = 1 << 1
+_STATUS_LABELS: Final[Mapping[Tone, Text]] = {
     Tone.OPEN: Text("Open"),
-    Tone.DONE: Text("Passed"),
-    Tone.NOT: Text("Not passed"),
+    Tone.SUCCESS: Text("Passed"),
+    Tone.FAILURE: Text("Not passed"),
 }
 
-Call = Callable[..., Awaitable[Any]]
+ApiCall = Callable[..., Awaitable[Any]]
 
 
-class Forums:
+class ForumPosts:
     """Creation, status updates and deletion of forum posts.
 
     `call_api` sends a request to Discord. Its `GatewayError` propagates unless a method says otherwise.
     """
 
-    def __init__(self, call: Call) -> None:
-        self._call = call
-        self._known: set[ChannelRef] = set()
-        self._shown: dict[str, str] = {}
+    def __init__(self, call_api: ApiCall) -> None:
+        self._call_api = call_api
+        self._forums: set[ChannelRef] = set()
+        self._statuses: dict[str, str] = {}
         """The status last shown on each post, by thread id."""
 
     def __contains__(self, channel: object) -> bool:
         """Return whether the channel is known to be a forum."""
-        return channel in self._known
+        return channel in self._forums
 
-    async def begin(self, forum: ChannelRef, title: str, notice: Notice, view: MessageContent) -> str:
+    async def create_post(
+        self, forum: ChannelRef, title: str, notification: NotificationMessage, content: MessageContent
+    ) -> str:
         """Create a forum post and return its id, which is also the id of its first message."""
-        self._known.add(forum)
+        self._forums.add(forum)
         message = {
-            "content": notice.line,
-            "components": notice.buttons.to_components(),
-            "allowed_mentions": notice.mentions.to_dict(),
-            "flags": discord.MessageFlags(suppress_notifications=view.is_silent).value,
+            "content": notification.text,
+            "components": notification.buttons.to_components(),
+            "allowed_mentions": notification.allowed_mentions.to_dict(),
+            "flags": discord.MessageFlags(suppress_notifications=content.is_silent).value,
         }
-        thread = await self._call(
-            Route("POST", _POSTS, channel_id=forum.channel), {"name": title, "message": message}
+        thread = await self._call_api(
+            Route("POST", _THREADS_ROUTE, channel_id=forum.channel), {"name": title, "message": message}
         )
         post_id = str(thread["id"])
-        if view.is_pinned:
-            await self._change(post_id, {"flags": _IS_PINNED})
+        if content.is_pinned:
+            await self._update_post(post_id, {"flags": _PINNED_FLAG})
         return post_id
 
-    async def show(self, post: ChannelRef, title: str, view: MessageContent, *, is_own: bool) -> None:
+    async def update_status(
+        self, post: ChannelRef, title: str, content: MessageContent, *, is_own: bool
+    ) -> None:
         """Show the content's status on a post, in a tag if possible.
 
         Args:
@@ -75,53 +79,56 @@ class Forums:
             content: The message whose status is shown.
             is_own: Whether the bot created the post. Only then is the title used when tags are unavailable.
         """
-        if (tone := view.standing) is None:
+        if (tone := content.status_tone) is None:
             return
-        status = format_text(_STATES[tone], view.reader, PLAIN) if tone in _STATES else ""
-        if self._shown.get(post.thread) == status:
+        status = (
+            format_text(_STATUS_LABELS[tone], content.locale, PLAIN_MARKUP) if tone in _STATUS_LABELS else ""
+        )
+        if self._statuses.get(post.thread) == status:
             return
-        if not await self._tag(post, view, tone) and is_own:
-            prefix = status if tone in (Tone.DONE, Tone.NOT) else ""
-            await self._change(
-                post.thread, {"name": truncate(f"{prefix}: {title}" if prefix else title, THREAD)}
+        if not await self._apply_status_tag(post, content, tone) and is_own:
+            prefix = status if tone in (Tone.SUCCESS, Tone.FAILURE) else ""
+            await self._update_post(
+                post.thread,
+                {"name": truncate_text(f"{prefix}: {title}" if prefix else title, MAX_THREAD_NAME_LENGTH)},
             )
-        self._shown[post.thread] = status
+        self._statuses[post.thread] = status
 
-    async def _tag(self, post: ChannelRef, view: MessageContent, tone: Tone) -> bool:
+    async def _apply_status_tag(self, post: ChannelRef, content: MessageContent, tone: Tone) -> bool:
         """Set the status tag. Return False unless the forum has a tag for every status and the bot may set it."""
         try:
-            forum = await self._call(Route("GET", _CHANNEL, channel_id=post.channel))
+            forum = await self._call_api(Route("GET", _CHANNEL_ROUTE, channel_id=post.channel))
             tag_ids = {
                 str(tag["name"]).casefold(): str(tag["id"]) for tag in forum.get("available_tags") or ()
             }
             tags = {
-                status: tag_ids.get(format_text(label, view.reader, PLAIN).casefold())
+                status: tag_ids.get(format_text(label, content.locale, PLAIN_MARKUP).casefold())
                 or tag_ids.get(label.source.casefold())
-                for status, label in _STATES.items()
+                for status, label in _STATUS_LABELS.items()
             }
             if not all(tags.values()):
                 return False
-            thread = await self._call(Route("GET", _CHANNEL, channel_id=post.thread))
+            thread = await self._call_api(Route("GET", _CHANNEL_ROUTE, channel_id=post.thread))
         except DiscordApiError:
             return False
         other_tags = [tag_id for tag_id in thread.get("applied_tags") or () if tag_id not in tags.values()]
         status_tags = [tags[tone]] if tone in tags else []
-        return await self._change(post.thread, {"applied_tags": [*status_tags, *other_tags][:_TAGS]})
+        return await self._update_post(post.thread, {"applied_tags": [*status_tags, *other_tags][:_MAX_TAGS]})
 
-    async def _change(self, post: str, changes: Mapping[str, Any]) -> bool:
+    async def _update_post(self, post_id: str, changes: Mapping[str, Any]) -> bool:
         """Update a post. Return False if Discord rejects this permanently, because the change is optional."""
         try:
-            await self._call(Route("PATCH", _CHANNEL, channel_id=post), dict(changes))
+            await self._call_api(Route("PATCH", _CHANNEL_ROUTE, channel_id=post_id), dict(changes))
         except DiscordApiError as error:
             if not error.permanent:
                 raise
             return False
         return True
 
-    async def delete(self, post: str) -> bool:
+    async def delete_post(self, post_id: str) -> bool:
         """Delete a post with all its messages. Return False if Discord rejects this permanently."""
         try:
-            await self._call(Route("DELETE", _CHANNEL, channel_id=post))
+            await self._call_api(Route("DELETE", _CHANNEL_ROUTE, channel_id=post_id))
         except DiscordApiError as error:
             if not error.permanent:
                 raise

@@ -18,35 +18,37 @@ from bot.ports import CheckResult, Clock
 
 log = logging.getLogger(__name__)
 
-OLDEST: Final = timedelta(minutes=5)
+MAX_REQUEST_AGE: Final = timedelta(minutes=5)
 """Older requests are rejected, to limit replay attacks."""
-LARGEST: Final = 512 * 1024
-PATH: Final = "/discord/interactions"
-_PAGE: Final = "on the page General Information of your application"
+MAX_BODY_BYTES: Final = 512 * 1024
+INTERACTIONS_PATH: Final = "/discord/interactions"
+_PORTAL_PAGE: Final = "on the page General Information of your application"
 
 
-class Endpoint:
+class InteractionsEndpoint:
     """The HTTP endpoint that passes signed interactions to `on_interaction`.
 
     Responses are sent separately, through Discord's REST API.
     """
 
-    def __init__(self, public_key: str, client: Callable[[], discord.Client | None], clock: Clock) -> None:
+    def __init__(
+        self, public_key: str, get_client: Callable[[], discord.Client | None], clock: Clock
+    ) -> None:
         """Create the endpoint. `get_client` returns the logged-in client, or None if there is none."""
-        self._key = Ed25519PublicKey.from_public_bytes(bytes.fromhex(public_key))
-        self._client = client
+        self._public_key = Ed25519PublicKey.from_public_bytes(bytes.fromhex(public_key))
+        self._get_client = get_client
         self._clock = clock
 
-    async def serve(self, arrived: HttpRequest) -> HttpResponse:
+    async def handle_request(self, request: HttpRequest) -> HttpResponse:
         """Verify a request, then answer a ping or dispatch the interaction and return 202."""
-        if len(arrived.body) > LARGEST:
+        if len(request.body) > MAX_BODY_BYTES:
             return HttpResponse(413)
-        if problem := self._wrong(arrived):
+        if problem := self._check_signature(request):
             log.warning(problem, extra={"action": "bad_signature"})
             return HttpResponse(401)
-        arrived.next_begins()
+        request.release_queue()
         try:
-            payload = json.loads(arrived.body)
+            payload = json.loads(request.body)
             interaction_type = int(payload["type"])
         except (ValueError, KeyError, TypeError, RecursionError):
             log.warning("not an interaction", extra={"action": "odd_interaction"})
@@ -54,26 +56,26 @@ class Endpoint:
         if interaction_type == discord.InteractionType.ping.value:
             pong = {"type": discord.InteractionResponseType.pong.value}
             return HttpResponse(200, json.dumps(pong).encode(), "application/json")
-        if (client := self._client()) is None:
+        if (client := self._get_client()) is None:
             return HttpResponse(503)
-        internals.hear_interaction(client, payload)
+        internals.dispatch_interaction(client, payload)
         return HttpResponse(202)
 
-    def _wrong(self, arrived: HttpRequest) -> str:
+    def _check_signature(self, request: HttpRequest) -> str:
         """Return why the signature or its timestamp is invalid, or "" if both are valid."""
-        timestamp = arrived.headers.get("x-signature-timestamp", "")
+        timestamp = request.headers.get("x-signature-timestamp", "")
         try:
-            signature = bytes.fromhex(arrived.headers.get("x-signature-ed25519", ""))
-            self._key.verify(signature, timestamp.encode() + arrived.body)
+            signature = bytes.fromhex(request.headers.get("x-signature-ed25519", ""))
+            self._public_key.verify(signature, timestamp.encode() + request.body)
             signed_at = datetime.fromtimestamp(int(timestamp), self._clock.now().tzinfo)
         except (InvalidSignature, ValueError, OverflowError, OSError):
             return "a bad signature"
-        if abs(self._clock.now() - signed_at) > OLDEST:
+        if abs(self._clock.now() - signed_at) > MAX_REQUEST_AGE:
             return "signed at another time: it is an old request, or the clock of this machine is wrong"
         return ""
 
 
-def findings(
+def check_interactions_endpoint(
     application: discord.AppInfo, public_key: str | None, web_url: str | None
 ) -> Iterator[CheckResult]:
     """Check that the application's endpoint URL and public key match the configured mode.
@@ -84,26 +86,28 @@ def findings(
     if public_key is None:
         if endpoint_url:
             problem = f"Discord sends them to {endpoint_url}, and not on the connection where Convenor waits for them"
-            remedy = f"Remove Interactions Endpoint URL {_PAGE}, or set DISCORD_PUBLIC_KEY."
-            yield CheckResult(_ABOUT, problem, remedy)
+            remedy = f"Remove Interactions Endpoint URL {_PORTAL_PAGE}, or set DISCORD_PUBLIC_KEY."
+            yield CheckResult(_CHECK_SUBJECT, problem, remedy)
         return
     if application.verify_key.casefold() != public_key.casefold():
         yield CheckResult(
             "DISCORD_PUBLIC_KEY",
             "it is not that of this application",
-            f"Copy Public Key again: it is {_PAGE}.",
+            f"Copy Public Key again: it is {_PORTAL_PAGE}.",
         )
-    expected_url = f"{web_url or 'https://…'}{PATH}"
+    expected_url = f"{web_url or 'https://…'}{INTERACTIONS_PATH}"
     if not endpoint_url:
-        remedy = f"Start Convenor, then set Interactions Endpoint URL to {expected_url}, {_PAGE}."
+        remedy = f"Start Convenor, then set Interactions Endpoint URL to {expected_url}, {_PORTAL_PAGE}."
         yield CheckResult(
-            _ABOUT, "Discord does not send them to an address, and Convenor waits for them at one", remedy
+            _CHECK_SUBJECT,
+            "Discord does not send them to an address, and Convenor waits for them at one",
+            remedy,
         )
     else:
         mismatch = (
             f", and not to {expected_url}" if web_url is not None and endpoint_url != expected_url else ""
         )
-        yield CheckResult(_ABOUT, f"Discord sends them to {endpoint_url}{mismatch}")
+        yield CheckResult(_CHECK_SUBJECT, f"Discord sends them to {endpoint_url}{mismatch}")
 
 
-_ABOUT: Final = "Discord's interactions"
+_CHECK_SUBJECT: Final = "Discord's interactions"

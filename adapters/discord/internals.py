@@ -14,27 +14,35 @@ import discord
 import yarl
 from discord.http import Route
 
-__all__ = ["Route", "guard_parsers", "hear_interaction", "request", "role_ids", "use_api", "use_gateway"]
+__all__ = [
+    "Route",
+    "dispatch_interaction",
+    "get_role_ids",
+    "guard_event_parsers",
+    "send_request",
+    "set_api_url",
+    "set_gateway_url",
+]
 
 log = logging.getLogger(__name__)
 
-_INTERACTION: Final = "INTERACTION_CREATE"
+_INTERACTION_CREATE: Final = "INTERACTION_CREATE"
 _CHANNEL_TYPES: Final = frozenset(channel_type.value for channel_type in discord.ChannelType)
-_USER: Final = {"username": "", "discriminator": "0", "avatar": None}
-_CHANNEL: Final = {
+_USER_DEFAULTS: Final = {"username": "", "discriminator": "0", "avatar": None}
+_CHANNEL_DEFAULTS: Final = {
     "name": "", "position": 0, "parent_id": None, "owner_id": 0, "recipients": [], "available_tags": [],
     "message_count": 0, "member_count": 0, "bitrate": 0, "user_limit": 0,
     "thread_metadata": {"archived": False, "auto_archive_duration": 0, "archive_timestamp": None},
 }  # fmt: skip
-_MAY_ALL: Final = discord.Permissions(administrator=True).value
+_ALL_PERMISSIONS: Final = discord.Permissions(administrator=True).value
 """The default if Discord omits the bot's permissions, so that no false warning is shown."""
-_DATA: Final = {"custom_id": "", "component_type": 0, "components": []}
+_DATA_DEFAULTS: Final = {"custom_id": "", "component_type": 0, "components": []}
 
 # The bot does not use voice. This silences the warnings logged at every start.
 discord.VoiceClient.warn_nacl = discord.VoiceClient.warn_dave = False
 
 
-def guard_parsers(client: discord.Client) -> None:
+def guard_event_parsers(client: discord.Client) -> None:
     """Wrap discord.py's event parsers, so that a malformed event is logged and the connection survives.
 
     In 2019, one missing emoji field disconnected many bots (discord.py issues 2423 and 2429).
@@ -43,10 +51,10 @@ def guard_parsers(client: discord.Client) -> None:
     def guard(event: str, parse: Callable[[Any], None]) -> Callable[[Any], None]:
         def parse_safely(data: Any) -> None:
             try:
-                parse(_with_defaults(data) if event == _INTERACTION else data)
+                parse(_add_defaults(data) if event == _INTERACTION_CREATE else data)
             except Exception as error:
                 # An interaction's traceback could contain user input.
-                name, log_traceback = type(error).__name__, event != _INTERACTION
+                name, log_traceback = type(error).__name__, event != _INTERACTION_CREATE
                 log.exception(
                     "cannot read %s: %s", event, name, exc_info=log_traceback, extra={"action": "odd_event"}
                 )
@@ -57,21 +65,21 @@ def guard_parsers(client: discord.Client) -> None:
     parsers.update({event: guard(event, parse) for event, parse in parsers.items()})
 
 
-def _with_defaults(payload: Mapping[str, Any]) -> dict[str, Any]:
+def _add_defaults(payload: Mapping[str, Any]) -> dict[str, Any]:
     """Fill in the interaction fields that discord.py requires but the bot does not need.
 
     Without these defaults, discord.py parsed only 6 of 12 unusual interactions.
     """
     member, channel = payload.get("member") or {}, payload.get("channel") or {}
-    user = {**_USER, **(member.get("user") or payload["user"])}
+    user = {**_USER_DEFAULTS, **(member.get("user") or payload["user"])}
     channel_type = channel.get("type")
     return {
         "version": 1,
         "attachment_size_limit": 0,
-        "app_permissions": _MAY_ALL,
+        "app_permissions": _ALL_PERMISSIONS,
         **payload,
         "type": int(payload["type"]),
-        "data": {**_DATA, **(payload.get("data") or {})},
+        "data": {**_DATA_DEFAULTS, **(payload.get("data") or {})},
         "user": user,
         "member": {
             "roles": [],
@@ -81,7 +89,7 @@ def _with_defaults(payload: Mapping[str, Any]) -> dict[str, Any]:
             "permissions": member.get("permissions") or 0,
         },
         "channel": {
-            **_CHANNEL,
+            **_CHANNEL_DEFAULTS,
             "id": payload.get("channel_id") or 0,
             **channel,
             "type": channel_type if channel_type in _CHANNEL_TYPES else discord.ChannelType.text.value,
@@ -89,12 +97,12 @@ def _with_defaults(payload: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def hear_interaction(client: discord.Client, payload: Mapping[str, Any]) -> None:
+def dispatch_interaction(client: discord.Client, payload: Mapping[str, Any]) -> None:
     """Dispatch an HTTP interaction as if it had arrived on the gateway. discord.py has no HTTP mode."""
-    client._connection.parsers[_INTERACTION](payload)
+    client._connection.parsers[_INTERACTION_CREATE](payload)
 
 
-def role_ids(member: discord.Member) -> frozenset[str]:
+def get_role_ids(member: discord.Member) -> frozenset[str]:
     """Return the ids of all of a member's roles.
 
     `Member.roles` omits uncached roles. In HTTP mode no roles are cached, so nobody could vote.
@@ -102,7 +110,7 @@ def role_ids(member: discord.Member) -> frozenset[str]:
     return frozenset(map(str, member._roles))
 
 
-async def request(client: discord.Client, route: Route, **more: Any) -> Any:
+async def send_request(client: discord.Client, route: Route, **kwargs: Any) -> Any:
     """Send a raw request to Discord's REST API through discord.py's rate limiter.
 
     This is needed for two things:
@@ -111,15 +119,15 @@ async def request(client: discord.Client, route: Route, **more: Any) -> Any:
       once for all platforms.
     - Threads, forums, events and roles. We have only their ids, and discord.py would fetch each one first.
     """
-    return await client.http.request(route, **more)
+    return await client.http.request(route, **kwargs)
 
 
-def use_api(url: str) -> None:
+def set_api_url(url: str) -> None:
     """Send all API requests to `url` instead of discord.com. The `proxy` option can only forward them."""
     Route.BASE = f"{url}/api/v10"
 
 
-def use_gateway(client: discord.Client, url: str) -> None:
+def set_gateway_url(client: discord.Client, url: str) -> None:
     """Connect to the gateway at `url`, whatever address Discord announces."""
     connect = client.http.ws_connect
 

@@ -13,22 +13,22 @@ from typing import Any, Final
 
 import discord
 
-from adapters.common.clock_skew import hear_dates
+from adapters.common.clock_skew import add_clock_skew_tracing
 from adapters.common.errors import log_error, render_error_notice
 from adapters.discord import internals, responses
 from adapters.discord.dispatch import InteractionDispatcher
-from adapters.discord.errors import ANSWERED, CONNECTION_ERRORS
+from adapters.discord.errors import ALREADY_ACKNOWLEDGED, CONNECTION_ERRORS
 from adapters.discord.member_events import DiscordMemberEvents
-from adapters.discord.rate_limit import LONGEST_SLEEP, RateLimiter
+from adapters.discord.rate_limit import MAX_RATELIMIT_TIMEOUT, DiscordRateLimiter
 from bot.ports import Clock
 
 log = logging.getLogger(__name__)
 
-ENDING: Final = 10.0
+SHUTDOWN_TIMEOUT_SECONDS: Final = 10.0
 """How long to wait for responses in progress during shutdown."""
 
 
-class Client(discord.AutoShardedClient):
+class DiscordClient(discord.AutoShardedClient):
     """A client that receives only guild events, caches no members or messages, and pings nobody by default.
 
     It opens as many shards as Discord recommends. Each shard serves up to 2,500 guilds.
@@ -36,7 +36,7 @@ class Client(discord.AutoShardedClient):
 
     def __init__(self, clock: Clock | None = None) -> None:
         """Create the client. If `clock` is given, it is told the time in Discord's Date headers."""
-        trace = RateLimiter().trace
+        trace = DiscordRateLimiter().trace
         super().__init__(
             intents=discord.Intents(guilds=True),
             allowed_mentions=discord.AllowedMentions.none(),
@@ -44,25 +44,25 @@ class Client(discord.AutoShardedClient):
             max_messages=None,
             member_cache_flags=discord.MemberCacheFlags.none(),
             guild_ready_timeout=0.2,
-            http_trace=trace if clock is None else hear_dates(trace, clock),
-            max_ratelimit_timeout=LONGEST_SLEEP,
+            http_trace=trace if clock is None else add_clock_skew_tracing(trace, clock),
+            max_ratelimit_timeout=MAX_RATELIMIT_TIMEOUT,
         )
-        internals.guard_parsers(self)
+        internals.guard_event_parsers(self)
 
 
-class Listeners(Client):
+class ListeningClient(DiscordClient):
     """The client that passes interactions and guild events to the adapter."""
 
     def __init__(
         self,
-        reception: InteractionDispatcher[Any],
-        place: DiscordMemberEvents[Any],
+        dispatcher: InteractionDispatcher[Any],
+        member_events: DiscordMemberEvents[Any],
         clock: Clock | None = None,
     ) -> None:
         super().__init__(clock)
-        self._reception = reception
-        self._place = place
-        self._answering: set[asyncio.Task[Any]] = set()
+        self._dispatcher = dispatcher
+        self._member_events = member_events
+        self._interaction_tasks: set[asyncio.Task[Any]] = set()
 
     async def on_interaction(self, interaction: discord.Interaction) -> None:
         """Dispatch an interaction, and track its task so that shutdown can wait for it.
@@ -70,46 +70,52 @@ class Listeners(Client):
         No `View` listens for clicks. Each custom id holds its full payload, so buttons survive a restart.
         """
         if (task := asyncio.current_task()) is not None:
-            self._answering.add(task)
-            task.add_done_callback(self._answering.discard)
-        await self._reception.answer(interaction)
+            self._interaction_tasks.add(task)
+            task.add_done_callback(self._interaction_tasks.discard)
+        await self._dispatcher.handle_interaction(interaction)
 
     async def on_guild_role_delete(self, role: discord.Role) -> None:
         """Report the deleted role to the engine."""
-        self._place.role_deleted(role.guild.id, role.id)
+        self._member_events.report_role_deleted(role.guild.id, role.id)
 
     # Each of the following events may have restored the bot's permission to post.
 
     async def on_guild_available(self, guild: discord.Guild) -> None:
         """Retry blocked channels when a guild becomes available."""
-        self._place.permissions_changed(guild.id)
+        self._member_events.retry_blocked_channels(guild.id)
 
     async def on_guild_join(self, guild: discord.Guild) -> None:
         """Retry blocked channels when the bot joins a guild."""
-        self._place.permissions_changed(guild.id)
+        self._member_events.retry_blocked_channels(guild.id)
 
     async def on_guild_role_update(self, before: discord.Role, after: discord.Role) -> None:
         """Retry blocked channels when a role changes."""
-        self._place.permissions_changed(after.guild.id)
+        self._member_events.retry_blocked_channels(after.guild.id)
 
     async def on_guild_channel_update(self, before: object, after: discord.abc.GuildChannel) -> None:
         """Retry blocked channels when a channel changes."""
-        self._place.permissions_changed(after.guild.id)
+        self._member_events.retry_blocked_channels(after.guild.id)
 
     async def on_member_update(self, before: discord.Member, after: discord.Member) -> None:
         """Retry blocked channels when the bot's own roles change. No other member's updates are received."""
-        self._place.permissions_changed(after.guild.id)
+        self._member_events.retry_blocked_channels(after.guild.id)
 
-    async def on_error(self, event: str, /, *given: Any, **more: Any) -> None:
+    async def on_error(self, event: str, /, *args: Any, **kwargs: Any) -> None:
         """Pass a listener's exception to `report_error`."""
-        await self.failed(sys.exception(), given[0] if event == "on_interaction" else None)
+        await self.report_error(sys.exception(), args[0] if event == "on_interaction" else None)
 
-    async def failed(self, error: BaseException | None, interaction: discord.Interaction | None) -> None:
+    async def report_error(
+        self, error: BaseException | None, interaction: discord.Interaction | None
+    ) -> None:
         """Log a listener's error, and show the user its log reference.
 
         A response that could not be delivered is only logged.
         """
-        if isinstance(error, discord.HTTPException) and error.status == 400 and error.code != ANSWERED:
+        if (
+            isinstance(error, discord.HTTPException)
+            and error.status == 400
+            and error.code != ALREADY_ACKNOWLEDGED
+        ):
             reference = log_error(log, f"Discord refuses an answer: {error.text}", "answer_refused")
         elif isinstance(error, (discord.HTTPException, *CONNECTION_ERRORS)):
             # The request was executed, but the user sees Discord's own error message.
@@ -118,12 +124,12 @@ class Listeners(Client):
         else:
             reference = log_error(log, "a listener failed", "discord_fault", error)
         if interaction is not None:
-            await responses.say(interaction, render_error_notice(reference))
+            await responses.send_error_notice(interaction, render_error_notice(reference))
 
     async def close(self) -> None:
         """Stop receiving events, finish the responses in progress, then close the HTTP session that they use."""
-        if self._answering:
+        if self._interaction_tasks:
             await asyncio.gather(*(shard.disconnect() for shard in self.shards.values()))
-        if self._answering:
-            await asyncio.wait(self._answering, timeout=ENDING)
+        if self._interaction_tasks:
+            await asyncio.wait(self._interaction_tasks, timeout=SHUTDOWN_TIMEOUT_SECONDS)
         await super().close()

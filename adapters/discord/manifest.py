@@ -1,159 +1,190 @@
 """Application command definitions: slash commands, `/wg` for any command line, and context menus."""
 
 from __future__ import annotations
+
 import json
-from collections.abc import Iterator
-from collections.abc import Mapping
-from typing import Any
-from typing import Final
-from adapters.discord.command_mentions import LINE
-from adapters.discord.limits import ABOUT
-from adapters.discord.limits import CHOICE
-from adapters.discord.limits import NAME
-from adapters.discord.limits import OPTION_TEXT
-from adapters.discord.markup import PLAIN
+from collections.abc import Iterator, Mapping
+from typing import Any, Final
+
+from adapters.discord.command_mentions import LINE_OPTION
+from adapters.discord.limits import (
+    MAX_CHOICE_LENGTH,
+    MAX_DESCRIPTION_LENGTH,
+    MAX_NAME_LENGTH,
+    MAX_OPTION_VALUE_LENGTH,
+)
+from adapters.discord.markup import PLAIN_MARKUP
 from bot.framework.buttons import map_slash_names
 from bot.framework.commands import Shortcut
-from bot.framework.params import BoolParam
-from bot.framework.params import ChoiceParam
-from bot.framework.params import CustomParam
-from bot.framework.params import DateTimeParam
-from bot.framework.params import EntityParam
-from bot.framework.params import ListParam
-from bot.framework.params import LongTextParam
-from bot.framework.params import PersonParam
-from bot.framework.params import TextParam
-from bot.framework.signature import CommandSignature
-from bot.framework.signature import Param
+from bot.framework.params import (
+    BoolParam,
+    ChoiceParam,
+    CustomParam,
+    DateTimeParam,
+    EntityParam,
+    ListParam,
+    LongTextParam,
+    PersonParam,
+    TextParam,
+)
+from bot.framework.signature import CommandSignature, Param
 from bot.frozen import frozen
-from bot.i18n import LazyText
-from bot.i18n import Text
-from bot.i18n.catalog import find_language
-from bot.i18n.catalog import translate
+from bot.i18n import LazyText, Text
+from bot.i18n.catalog import find_language, translate_text
 from bot.models.interactions import UserLocale
-from bot.parse.command_finder import ROOT
+from bot.parse.command_finder import ROOT_COMMAND
 from bot.rendering.formatter import format_text
-from bot.rendering.truncation import truncate
+from bot.rendering.truncation import truncate_text
 
-STRING, BOOLEAN = 3, 5
-CHAT, MESSAGE_MENU = 1, 3
+STRING_OPTION, BOOLEAN_OPTION = 3, 5
+CHAT_INPUT_COMMAND, MESSAGE_COMMAND = 1, 3
 
-_LOCALES: Final = (
+_DISCORD_LOCALES: Final = (
     "bg cs da de el en-GB en-US es-419 es-ES fi fr hi hr hu id it ja ko lt nl no pl pt-BR ro ru sv-SE th tr uk vi"
     " zh-CN"
 ).split()
 """Locales that Discord supports. Arabic is not one of them."""
-_EVERYBODY: Final = {"integration_types": [0], "default_member_permissions": None}
+_VISIBLE_TO_ALL: Final = {"integration_types": [0], "default_member_permissions": None}
 """Commands are visible to all members, because each command checks permissions itself."""
-_ROOT_ABOUT: Final = Text("Type any command: poll P-1 close")
-_LINE_ABOUT: Final = Text("a command, or nothing for your inbox")
+_ROOT_DESCRIPTION: Final = Text("Type any command: poll P-1 close")
+_LINE_DESCRIPTION: Final = Text("a command, or nothing for your inbox")
 
 
 @frozen
-class Declared:
+class CommandManifest:
     """The commands to register with Discord, and the mappings from their names back to ours."""
 
     payload: tuple[dict[str, Any], ...]
     paths: Mapping[str, str]
     """Command paths by slash command name."""
-    menu: Mapping[str, CommandSignature]
+    context_menus: Mapping[str, CommandSignature]
     """Signatures of the message context menu commands, by menu label."""
-    specs: Mapping[str, CommandSignature]
+    signatures: Mapping[str, CommandSignature]
     """All command signatures, by path."""
 
 
-def declared(specs: Mapping[str, CommandSignature]) -> Declared:
+def build_manifest(signatures: Mapping[str, CommandSignature]) -> CommandManifest:
     """Build the application command definitions from command signatures keyed by path."""
-    slash_commands = map_slash_names(specs.values())
-    shortcuts = {signature.command.find_entry_point(Shortcut): signature for signature in specs.values()}
+    slash_commands = map_slash_names(signatures.values())
+    shortcuts = {signature.command.find_entry_point(Shortcut): signature for signature in signatures.values()}
     menus = {
-        shortcut.name: signature for shortcut, signature in shortcuts.items() if shortcut and shortcut.message
+        shortcut.name: signature
+        for shortcut, signature in shortcuts.items()
+        if shortcut and shortcut.message_param
     }
-    line_option = {"type": STRING, **_name(LINE), **_about(_LINE_ABOUT), "max_length": OPTION_TEXT}
+    line_option = {
+        "type": STRING_OPTION,
+        **_make_name_fields(LINE_OPTION),
+        **_make_description_fields(_LINE_DESCRIPTION),
+        "max_length": MAX_OPTION_VALUE_LENGTH,
+    }
     payload = (
         *(
-            _command(name, signature.command.description, [*map(_option, signature.form_params)])
+            _make_command(name, signature.command.description, [*map(_make_option, signature.form_params)])
             for name, signature in slash_commands.items()
         ),
-        _command(ROOT, _ROOT_ABOUT, [line_option]),
-        *map(_menu, menus),
+        _make_command(ROOT_COMMAND, _ROOT_DESCRIPTION, [line_option]),
+        *map(_make_context_menu, menus),
     )
     paths = {name: signature.path for name, signature in slash_commands.items()}
     context_menus = {name.source: signature for name, signature in menus.items()}
-    return Declared(payload, {**paths, ROOT: ROOT}, context_menus, specs)
+    return CommandManifest(payload, {**paths, ROOT_COMMAND: ROOT_COMMAND}, context_menus, signatures)
 
 
-def manifest(specs: Mapping[str, CommandSignature]) -> str:
+def format_manifest(signatures: Mapping[str, CommandSignature]) -> str:
     """Format the application command definitions as indented JSON."""
-    return json.dumps(declared(specs).payload, ensure_ascii=False, indent=2)
+    return json.dumps(build_manifest(signatures).payload, ensure_ascii=False, indent=2)
 
 
-def _command(name: str, about: Text, options: list[dict[str, Any]]) -> dict[str, Any]:
-    return {"type": CHAT, "name": name, **_about(about), "options": options, "contexts": [0, 1], **_EVERYBODY}
+def _make_command(name: str, description: Text, options: list[dict[str, Any]]) -> dict[str, Any]:
+    return {
+        "type": CHAT_INPUT_COMMAND,
+        "name": name,
+        **_make_description_fields(description),
+        "options": options,
+        "contexts": [0, 1],
+        **_VISIBLE_TO_ALL,
+    }
 
 
-def _option(param: Param) -> dict[str, Any]:
+def _make_option(param: Param) -> dict[str, Any]:
     """Build a command option. None is required, because a command without arguments opens its form."""
-    option: dict[str, Any] = {"type": STRING, **_name(param.name), **_about(param.kind.description)}
-    match param.kind:
+    option: dict[str, Any] = {
+        "type": STRING_OPTION,
+        **_make_name_fields(param.name),
+        **_make_description_fields(param.type.description),
+    }
+    match param.type:
         case BoolParam():
-            option["type"] = BOOLEAN
+            option["type"] = BOOLEAN_OPTION
         case ChoiceParam() as choice:
             labels = dict(choice.labels)
             option["choices"] = [
-                _choice(member.value, labels.get(member)) for member in labels or choice.choices
+                _make_choice(member.value, labels.get(member)) for member in labels or choice.choices
             ]
-        case EntityParam() | PersonParam() | DateTimeParam(lasts=None):
+        case EntityParam() | PersonParam() | DateTimeParam(duration=None):
             option["autocomplete"] = True
         case TextParam() | LongTextParam() | CustomParam():
-            option["max_length"] = min(param.kind.max_length, OPTION_TEXT)
+            option["max_length"] = min(param.type.max_length, MAX_OPTION_VALUE_LENGTH)
         case ListParam() as list_param:
-            option["max_length"] = min(list_param.max_items * (list_param.max_length + 3), OPTION_TEXT)
+            option["max_length"] = min(
+                list_param.max_items * (list_param.max_length + 3), MAX_OPTION_VALUE_LENGTH
+            )
         case _:
             option["max_length"] = 200
     return option
 
 
-def _choice(value: str, label: Text | None) -> dict[str, Any]:
+def _make_choice(value: str, label: Text | None) -> dict[str, Any]:
     if label is None:
         return {"name": value, "value": value}
-    translations = _translations(label, CHOICE)
-    return {"name": truncate(_line(label, "en"), CHOICE), "name_localizations": translations, "value": value}
-
-
-def _menu(name: Text) -> dict[str, Any]:
+    translations = _make_localizations(label, MAX_CHOICE_LENGTH)
     return {
-        "type": MESSAGE_MENU,
+        "name": truncate_text(_format_line(label, "en"), MAX_CHOICE_LENGTH),
+        "name_localizations": translations,
+        "value": value,
+    }
+
+
+def _make_context_menu(name: Text) -> dict[str, Any]:
+    return {
+        "type": MESSAGE_COMMAND,
         "name": name.source,
-        "name_localizations": _translations(name, NAME),
+        "name_localizations": _make_localizations(name, MAX_NAME_LENGTH),
         "contexts": [0, 1],
-        **_EVERYBODY,
+        **_VISIBLE_TO_ALL,
     }
 
 
-def _about(words: LazyText) -> dict[str, Any]:
+def _make_description_fields(text: LazyText) -> dict[str, Any]:
     return {
-        "description": truncate(_line(words, "en"), ABOUT),
-        "description_localizations": _translations(words, ABOUT),
+        "description": truncate_text(_format_line(text, "en"), MAX_DESCRIPTION_LENGTH),
+        "description_localizations": _make_localizations(text, MAX_DESCRIPTION_LENGTH),
     }
 
 
-def _name(option: str) -> dict[str, Any]:
+def _make_name_fields(option: str) -> dict[str, Any]:
     """Build an option's name and its translations. Interactions always carry the English name."""
-    names = {locale: translate(f"{option}:", language).removesuffix(":") for locale, language in _locales()}
+    names = {
+        locale: translate_text(f"{option}:", language).removesuffix(":")
+        for locale, language in _iter_locales()
+    }
     return {"name": option, "name_localizations": names}
 
 
-def _translations(words: LazyText, most: int) -> dict[str, str]:
+def _make_localizations(text: LazyText, max_length: int) -> dict[str, str]:
     """Translate a text for each locale, including English, without which Discord falls back unpredictably."""
-    return {locale: truncate(_line(words, language), most) for locale, language in _locales()}
+    return {
+        locale: truncate_text(_format_line(text, language), max_length)
+        for locale, language in _iter_locales()
+    }
 
 
-def _locales() -> Iterator[tuple[str, str]]:
+def _iter_locales() -> Iterator[tuple[str, str]]:
     """Yield each Discord locale that has a translation, with our language code for it."""
-    pairs = ((locale, find_language(locale)) for locale in _LOCALES)
+    pairs = ((locale, find_language(locale)) for locale in _DISCORD_LOCALES)
     return ((locale, language) for locale, language in pairs if language)
 
 
-def _line(words: LazyText, language: str) -> str:
-    return " ".join(format_text(words, UserLocale(language), PLAIN).split())
+def _format_line(text: LazyText, language: str) -> str:
+    return " ".join(format_text(text, UserLocale(language), PLAIN_MARKUP).split())

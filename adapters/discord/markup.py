@@ -6,7 +6,7 @@ import re
 from datetime import datetime
 from typing import Final
 
-from adapters.discord.command_mentions import UNTOLD, CommandMentions
+from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
 from adapters.discord.page_ids import PageIds
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.i18n import ShortDate, ShortDateTime, ShortDay
@@ -15,154 +15,154 @@ from bot.rendering.formatter import PlainMarkup, format_date_with_city
 
 PLATFORM: Final = "discord"
 
-_SPECIAL = re.compile(r"[\\*_~`|>#\[\]<@+]|(?<!\w)-")
+_SPECIAL_CHARACTER = re.compile(r"[\\*_~`|>#\[\]<@+]|(?<!\w)-")
 """Characters to escape. A hyphen inside a word is not escaped, so that `P-1` can be copied."""
-_TICKS = re.compile("`+")
-_LINK = re.compile(r"https?://[^\s<>\[\]`*|\\]+[^\s<>\[\]`*|\\.,:;\"']")
+_BACKTICKS = re.compile("`+")
+_URL = re.compile(r"https?://[^\s<>\[\]`*|\\]+[^\s<>\[\]`*|\\.,:;\"']")
 """What Discord treats as a link. Nothing inside it is escaped."""
-_NUMBERED = re.compile(r"^(\s*[0-9]+)\.", re.MULTILINE)
+_LIST_NUMBER = re.compile(r"^(\s*[0-9]+)\.", re.MULTILINE)
 
 
-def called(text: str, language: str) -> str:
+def apply_discord_terms(text: str, language: str) -> str:
     """Replace our terms with Discord's own. In French, Discord calls a channel "salon"."""
     if "cana" not in text or not language.startswith("fr"):
         return text
     return text.replace("canaux", "salons").replace("canal", "salon")
 
 
-class PlainDiscord(PlainMarkup):
+class PlainDiscordMarkup(PlainMarkup):
     """Plain text with Discord's terminology, for labels and other fields that show no Markdown."""
 
-    def words(self, text: str, reader: UserLocale) -> str:
+    def render_literal(self, text: str, locale: UserLocale) -> str:
         """Apply Discord's terminology to translated text."""
-        return called(text, reader.language)
+        return apply_discord_terms(text, locale.language)
 
 
-PLAIN: Final = PlainDiscord()
+PLAIN_MARKUP: Final = PlainDiscordMarkup()
 
 
 class DiscordMarkup:
     """The Markdown formatter for one message."""
 
-    def __init__(self, hints: CommandMentions = UNTOLD) -> None:
-        self.pings: list[str] = []
+    def __init__(self, command_mentions: CommandMentions = NO_COMMAND_MENTIONS) -> None:
+        self.mentioned_user_ids: list[str] = []
         """The users mentioned so far. The message may notify only these."""
-        self._hints = hints
+        self._command_mentions = command_mentions
 
-    def words(self, text: str, reader: UserLocale) -> str:
+    def render_literal(self, text: str, locale: UserLocale) -> str:
         """Apply Discord's terminology to translated text."""
-        return called(text, reader.language)
+        return apply_discord_terms(text, locale.language)
 
-    def typed(self, text: str) -> str:
+    def render_user_text(self, text: str) -> str:
         """Escape user input."""
-        return escaped(text)
+        return escape_markdown(text)
 
-    def code(self, text: str, reader: UserLocale) -> str:
+    def render_code(self, text: str, locale: UserLocale) -> str:
         """Format a code span. A command starts with a clickable mention if its id is known."""
-        command, rest = self._hints.read(text, reader.language)
-        if command_mention := self._hints.link(command):
-            return f"{command_mention} {_fenced(rest)}".rstrip()
-        return _fenced(f"/{command} {rest}".rstrip() if command else rest)
+        command, rest = self._command_mentions.split_command(text, locale.language)
+        if command_mention := self._command_mentions.format_mention(command):
+            return f"{command_mention} {_format_code_span(rest)}".rstrip()
+        return _format_code_span(f"/{command} {rest}".rstrip() if command else rest)
 
-    def bold(self, written: str) -> str:
+    def render_bold(self, rendered: str) -> str:
         """Make formatted text bold."""
-        return f"**{written}**" if written else ""
+        return f"**{rendered}**" if rendered else ""
 
-    def link(self, written: str, to: MessageRef | str) -> str:
+    def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Format a masked link to a URL or a Discord message.
 
         The label is returned alone for a direct message or another platform's message. A label that
         contains a URL is never linked to a message.
         """
-        if isinstance(to, str):
-            return f"[{written}](<{to}>)"  # The angle brackets suppress the link preview.
-        if to.channel.platform != PLATFORM or to.channel.is_private or "://" in written:
-            return written
-        return f"[{written}]({address(to)})"
+        if isinstance(target, str):
+            return f"[{rendered}](<{target}>)"  # The angle brackets suppress the link preview.
+        if target.channel.platform != PLATFORM or target.channel.is_private or "://" in rendered:
+            return rendered
+        return f"[{rendered}]({make_jump_url(target)})"
 
-    def mention(self, account: AccountRef) -> str:
+    def render_mention(self, account: AccountRef) -> str:
         """Format a user mention and allow it to notify. Other platforms' accounts become plain text."""
         if account.platform != PLATFORM or not account.user.isdecimal():
-            return self.typed(f"@{account.user}")
-        if account.user not in self.pings:
-            self.pings.append(account.user)
+            return self.render_user_text(f"@{account.user}")
+        if account.user not in self.mentioned_user_ids:
+            self.mentioned_user_ids.append(account.user)
         return f"<@{account.user}>"
 
-    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
+    def render_channel(self, channel: ChannelRef, locale: UserLocale) -> str:
         """Format a channel or thread mention. Other platforms' channels become plain text."""
         channel_id = channel.thread or channel.channel
         if channel.platform != PLATFORM or not channel_id.isdecimal():
-            return self.typed(PLAIN.channel(channel, reader))
+            return self.render_user_text(PLAIN_MARKUP.render_channel(channel, locale))
         return f"<#{channel_id}>"
 
-    def moment(self, at: datetime, reader: UserLocale) -> str:
+    def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Format a full timestamp, which Discord shows in each viewer's time zone."""
-        return f"<t:{int(at.timestamp())}:F>"
+        return f"<t:{int(instant.timestamp())}:F>"
 
-    def day(self, at: datetime, reader: UserLocale) -> str:
+    def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
         """Format a day as plain text."""
-        return PLAIN.day(at, reader)
+        return PLAIN_MARKUP.render_long_date(instant, locale)
 
-    def date(self, date: ShortDate, reader: UserLocale) -> str:
+    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
         """Format a day as plain text, and a time as a short or relative Discord timestamp."""
         if isinstance(date, ShortDay):
-            return PLAIN.date(date, reader)
-        return f"<t:{int(date.at.timestamp())}:{'f' if isinstance(date, ShortDateTime) else 'R'}>"
+            return PLAIN_MARKUP.render_short_date(date, locale)
+        return f"<t:{int(date.instant.timestamp())}:{'f' if isinstance(date, ShortDateTime) else 'R'}>"
 
 
-class NoticeMarkup(DiscordMarkup):
+class NotificationMarkup(DiscordMarkup):
     """The formatter for push notifications, which render mentions but no other markup."""
 
-    def typed(self, text: str) -> str:
+    def render_user_text(self, text: str) -> str:
         """Return user input unescaped, but with masked links broken up."""
         return text.replace("](", "] (")  # A masked link could hide its target wherever this line is shown.
 
-    def code(self, text: str, reader: UserLocale) -> str:
+    def render_code(self, text: str, locale: UserLocale) -> str:
         """Format a code span as plain text, with commands in Discord's syntax."""
-        command, rest = self._hints.read(text, reader.language)
+        command, rest = self._command_mentions.split_command(text, locale.language)
         return f"/{command} {rest}".rstrip() if command else rest
 
-    def bold(self, written: str) -> str:
+    def render_bold(self, rendered: str) -> str:
         """Return the text unchanged."""
-        return written
+        return rendered
 
-    def link(self, written: str, to: MessageRef | str) -> str:
+    def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Return the label without the link."""
-        return written
+        return rendered
 
-    def moment(self, at: datetime, reader: UserLocale) -> str:
+    def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Format a time as plain text."""
-        return PLAIN.moment(at, reader)
+        return PLAIN_MARKUP.render_datetime(instant, locale)
 
-    def date(self, date: ShortDate, reader: UserLocale) -> str:
+    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
         """Format a date as plain text, naming the time zone where it has a time."""
-        return format_date_with_city(date, reader)
+        return format_date_with_city(date, locale)
 
 
-def address(to: MessageRef) -> str:
+def make_jump_url(message: MessageRef) -> str:
     """Build the URL of a message, or of its channel if the reference has no message id."""
-    channel_id = to.channel.thread or to.channel.channel
-    channel_url = f"https://discord.com/channels/{to.channel.space}/{channel_id}"
-    return f"{channel_url}/{PageIds.parse(to.message).first}" if to.message else channel_url
+    channel_id = message.channel.thread or message.channel.channel
+    channel_url = f"https://discord.com/channels/{message.channel.workspace}/{channel_id}"
+    return f"{channel_url}/{PageIds.parse(message.message).first}" if message.message else channel_url
 
 
-def _fenced(text: str) -> str:
+def _format_code_span(text: str) -> str:
     if "`" not in text:
         return f"`{text}`" if text else ""
-    fence = "`" * (max(map(len, _TICKS.findall(text))) + 1)
+    fence = "`" * (max(map(len, _BACKTICKS.findall(text))) + 1)
     return f"{fence} {text} {fence}"
 
 
-def escaped(text: str) -> str:
+def escape_markdown(text: str) -> str:
     """Escape text so that Discord shows it literally. URLs are left intact."""
     if text.isalnum():  # Fast path: most input is a single word or name.
         return text
     parts, last = [], 0
-    for url in _LINK.finditer(text):
-        parts += [_escaped(text[last : url.start()]), url[0]]
+    for url in _URL.finditer(text):
+        parts += [_escape_segment(text[last : url.start()]), url[0]]
         last = url.end()
-    return "".join((*parts, _escaped(text[last:])))
+    return "".join((*parts, _escape_segment(text[last:])))
 
 
-def _escaped(text: str) -> str:
-    return _NUMBERED.sub(r"\1\\.", _SPECIAL.sub(r"\\\g<0>", text))
+def _escape_segment(text: str) -> str:
+    return _LIST_NUMBER.sub(r"\1\\.", _SPECIAL_CHARACTER.sub(r"\\\g<0>", text))

@@ -8,11 +8,11 @@ from contextlib import contextmanager
 from typing import Generic
 
 from adapters.discord.errors import DiscordApiError
-from adapters.discord.interaction import Interaction
+from adapters.discord.interaction import InteractionInfo
 from adapters.discord.markup import PLATFORM
 from bot.addresses import ChannelRef
 from bot.engine.dispatcher import Engine
-from bot.errors import HELD
+from bot.errors import RECOVERABLE_FAILURES
 from bot.models.interactions import PlatformInfo, Request, RequestSource, Response, SystemActor
 from bot.ports import T
 from bot.system import generate_key
@@ -23,48 +23,53 @@ class DiscordMemberEvents(Generic[T]):
 
     def __init__(self, engine: Engine[T]) -> None:
         self._engine = engine
-        self._closed: set[ChannelRef] = set()
+        self._blocked_channels: set[ChannelRef] = set()
         """Channels in which the last delivery was rejected."""
         self._tasks: set[asyncio.Task[Response]] = set()
 
     @contextmanager
-    def noted(self, channel: ChannelRef) -> Iterator[None]:
+    def track_delivery(self, channel: ChannelRef) -> Iterator[None]:
         """Wrap a delivery, and mark the channel as blocked if Discord's error puts the message on hold."""
         try:
             yield
         except DiscordApiError as error:
-            if error.hindrance in HELD:
-                self._closed.add(channel.home)
+            if error.failure in RECOVERABLE_FAILURES:
+                self._blocked_channels.add(channel.without_thread)
             raise
 
-    def permissions_changed(self, guild: int) -> None:
+    def retry_blocked_channels(self, guild_id: int) -> None:
         """Ask the engine to retry held messages in all blocked channels of a guild."""
-        for channel in [blocked for blocked in self._closed if blocked.space == str(guild)]:
-            self._opens(channel)
+        for channel in [blocked for blocked in self._blocked_channels if blocked.workspace == str(guild_id)]:
+            self._unblock_channel(channel)
 
-    def role_deleted(self, guild: int, role: int) -> None:
+    def report_role_deleted(self, guild_id: int, role_id: int) -> None:
         """Tell the engine that a role has been deleted."""
-        self._tell("place deleted", ChannelRef(PLATFORM, str(guild), ""), {"roles": str(role)})
+        self._submit_request(
+            "place deleted", ChannelRef(PLATFORM, str(guild_id), ""), {"roles": str(role_id)}
+        )
 
-    def sees(self, interaction: Interaction) -> None:
+    def retry_if_permitted(self, info: InteractionInfo) -> None:
         """Retry a blocked channel if an interaction from it reports no missing permissions."""
-        if interaction.where.home in self._closed and not interaction.known.lacks:
-            self._opens(interaction.where.home)
+        if (
+            info.channel.without_thread in self._blocked_channels
+            and not info.platform_info.missing_post_permission
+        ):
+            self._unblock_channel(info.channel.without_thread)
 
-    def _opens(self, channel: ChannelRef) -> None:
-        self._closed.discard(channel)
-        self._tell("place open", channel, {})
+    def _unblock_channel(self, channel: ChannelRef) -> None:
+        self._blocked_channels.discard(channel)
+        self._submit_request("place open", channel, {})
 
-    def _tell(self, path: str, where: ChannelRef, given: Mapping[str, str]) -> None:
+    def _submit_request(self, path: str, channel: ChannelRef, arguments: Mapping[str, str]) -> None:
         request_id = f"{PLATFORM} place {generate_key()}"
         request = Request(
             request_id,
-            SystemActor.PLACE,
-            where,
-            RequestSource.PLACE,
+            SystemActor.PLATFORM,
+            channel,
+            RequestSource.PLATFORM_EVENT,
             path=path,
-            known=PlatformInfo(),
-            given=given,
+            platform_info=PlatformInfo(),
+            arguments=arguments,
         )
         task = asyncio.create_task(self._engine.handle(request))
         self._tasks.add(task)

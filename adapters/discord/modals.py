@@ -9,64 +9,69 @@ from typing import Any, Final, TypeVar
 import discord
 from discord import ui
 
-from adapters.discord.command_mentions import UNTOLD, CommandMentions
+from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
 from adapters.discord.limits import (
-    CHOICE,
-    CHOICES,
-    CUSTOM_ID,
-    FIELD_ABOUT,
-    FIELD_LABEL,
-    FIELD_TEXT,
-    MODAL_FIELDS,
-    MODAL_TITLE,
-    TEXT,
+    MAX_CHOICE_LENGTH,
+    MAX_CHOICES,
+    MAX_CUSTOM_ID_LENGTH,
+    MAX_FIELD_DESCRIPTION_LENGTH,
+    MAX_FIELD_LABEL_LENGTH,
+    MAX_MODAL_FIELDS,
+    MAX_MODAL_TITLE_LENGTH,
+    MAX_TEXT_INPUT_LENGTH,
+    MAX_TEXT_LENGTH,
 )
-from adapters.discord.markup import PLAIN, PLATFORM, DiscordMarkup
+from adapters.discord.markup import PLAIN_MARKUP, PLATFORM, DiscordMarkup
 from bot.blocks import disambiguate_labels
-from bot.engine.forms import DATES
+from bot.engine.forms import SUGGESTED_DATES
 from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
 from bot.models.arguments import join_list, split_list
 from bot.models.interactions import FieldType, Form, FormField, UserLocale
 from bot.rendering.formatter import format_short_date, format_text
-from bot.rendering.truncation import format_one_line, truncate
+from bot.rendering.truncation import format_one_line, truncate_text
 
-MARK: Final = "form~"
+MODAL_ID_PREFIX: Final = "form~"
 """The prefix of a modal's custom id. The draft's key follows, so that open modals survive a restart."""
-_MENTIONS: Final = {
+_MENTION_FORMATS: Final = {
     discord.ComponentType.user_select.value: "<@{}>",
     discord.ComponentType.role_select.value: "<@&{}>",
 }
 _Option = TypeVar("_Option")
 
-_ANY_DATE: Final = Text("Such as friday 15:00, or in 3 days.")
+_DATE_HINT: Final = Text("Such as friday 15:00, or in 3 days.")
 
 
-def modal(form: Form, hints: CommandMentions = UNTOLD) -> ui.Modal:
+def render_modal(form: Form, command_mentions: CommandMentions = NO_COMMAND_MENTIONS) -> ui.Modal:
     """Render a form as a modal with at most five components. Discord provides the submit button's label."""
-    custom_id = MARK + form.draft
-    assert len(custom_id) <= CUSTOM_ID
-    visible_fields = _shown(form.fields)[:MODAL_FIELDS]
-    text = _text_above(form, visible_fields, hints) if len(visible_fields) < MODAL_FIELDS else ""
+    custom_id = MODAL_ID_PREFIX + form.draft
+    assert len(custom_id) <= MAX_CUSTOM_ID_LENGTH
+    visible_fields = _list_visible_fields(form.fields)[:MAX_MODAL_FIELDS]
+    text = (
+        _format_intro(form, visible_fields, command_mentions)
+        if len(visible_fields) < MAX_MODAL_FIELDS
+        else ""
+    )
     labels = disambiguate_labels(
-        [field.label for field in visible_fields], partial(_label, reader=form.reader)
+        [field.label for field in visible_fields], partial(_format_label, locale=form.locale)
     )
     discord_modal = ui.Modal(
-        title=truncate(_line(form.question or form.title, form.reader), MODAL_TITLE), custom_id=custom_id
+        title=truncate_text(_format_line(form.subtitle or form.title, form.locale), MAX_MODAL_TITLE_LENGTH),
+        custom_id=custom_id,
     )
     if text:
         discord_modal.add_item(ui.TextDisplay(text))
     for field, label in zip(visible_fields, labels, strict=True):
-        discord_modal.add_item(_field(field, label, form.reader))
+        discord_modal.add_item(_render_field(field, label, form.locale))
     discord_modal.stop()  # Otherwise discord.py would keep the modal in memory and wait for its submission.
     return discord_modal
 
 
-def _text_above(form: Form, shown: Sequence[FormField], hints: CommandMentions) -> str:
+def _format_intro(form: Form, visible_fields: Sequence[FormField], command_mentions: CommandMentions) -> str:
     """Format the text above the fields: notes on omitted fields, and errors not shown in full at a field."""
-    markup = DiscordMarkup(hints)
+    markup = DiscordMarkup(command_mentions)
 
     def format_markdown(text: LazyText) -> str:
-        return " ".join(format_text(text, form.reader, markup).split())
+        return " ".join(format_text(text, form.locale, markup).split())
 
     lines = [
         format_markdown(
@@ -77,50 +82,62 @@ def _text_above(form: Form, shown: Sequence[FormField], hints: CommandMentions) 
             )
         )
         for field in form.fields
-        if field not in shown
+        if field not in visible_fields
     ]
     inline_errors = [
-        field.fault for field in shown if field.fault and len(_line(field.fault, form.reader)) <= FIELD_ABOUT
+        field.error
+        for field in visible_fields
+        if field.error and len(_format_line(field.error, form.locale)) <= MAX_FIELD_DESCRIPTION_LENGTH
     ]
-    lines += [format_markdown(error.text) for error in form.faults if error.text not in inline_errors]
-    return truncate("\n".join(lines), TEXT)
+    lines += [format_markdown(error.text) for error in form.field_errors if error.text not in inline_errors]
+    return truncate_text("\n".join(lines), MAX_TEXT_LENGTH)
 
 
-def _shown(fields: Sequence[FormField]) -> Sequence[FormField]:
+def _list_visible_fields(fields: Sequence[FormField]) -> Sequence[FormField]:
     """Omit fields whose value is too long for a text input. The draft keeps those values.
 
     A field with an error is always shown, because the user has to correct it.
     """
-    visible_fields = [field for field in fields if len(field.value) <= FIELD_TEXT or field.fault is not None]
+    visible_fields = [
+        field for field in fields if len(field.value) <= MAX_TEXT_INPUT_LENGTH or field.error is not None
+    ]
     return visible_fields or fields
 
 
-def _label(words: LazyText, reader: UserLocale) -> str:
-    label = _line(words, reader)
-    return truncate(label[:1].upper() + label[1:], FIELD_LABEL)
+def _format_label(text: LazyText, locale: UserLocale) -> str:
+    label = _format_line(text, locale)
+    return truncate_text(label[:1].upper() + label[1:], MAX_FIELD_LABEL_LENGTH)
 
 
-def _field(field: FormField, label: str, reader: UserLocale) -> ui.Label[Any]:
+def _render_field(field: FormField, label: str, locale: UserLocale) -> ui.Label[Any]:
     hint = (
-        field.fault or field.hint or (_ANY_DATE if field.input in (FieldType.DATE, FieldType.DAY) else None)
+        field.error
+        or field.hint
+        or (_DATE_HINT if field.field_type in (FieldType.DATETIME, FieldType.DAY) else None)
     )
-    description = truncate(_line(hint, reader), FIELD_ABOUT) if hint else None
-    return ui.Label(text=label, description=description, component=_component(field, reader))
+    description = truncate_text(_format_line(hint, locale), MAX_FIELD_DESCRIPTION_LENGTH) if hint else None
+    return ui.Label(text=label, description=description, component=_render_input(field, locale))
 
 
-def _component(field: FormField, reader: UserLocale) -> ui.Item[Any]:
+def _render_input(field: FormField, locale: UserLocale) -> ui.Item[Any]:
     selected = (
         field.value,
-        *(split_list(field.value) if field.input in (FieldType.SEVERAL, FieldType.TICKS) else ()),
+        *(
+            split_list(field.value)
+            if field.field_type in (FieldType.MULTI_SELECT, FieldType.CHECKBOXES)
+            else ()
+        ),
     )
-    choices = field.choices[:CHOICES]
+    choices = field.choices[:MAX_CHOICES]
 
     def make_options(option_class: Callable[..., _Option]) -> list[_Option]:
         return [
             option_class(
-                label=format_one_line(choice.label, reader, CHOICE),
+                label=format_one_line(choice.label, locale, MAX_CHOICE_LENGTH),
                 value=choice.value,
-                description=format_one_line(choice.about, reader, CHOICE) if choice.about else None,
+                description=format_one_line(choice.description, locale, MAX_CHOICE_LENGTH)
+                if choice.description
+                else None,
                 default=choice.value in selected,
             )
             for choice in choices
@@ -129,47 +146,57 @@ def _component(field: FormField, reader: UserLocale) -> ui.Item[Any]:
     common: dict[str, Any] = {"custom_id": field.name, "required": field.required}
     select_kwargs: dict[str, Any] = {**common, "min_values": int(field.required)}
     user_ids = [account.user for account in field.accounts if account.platform == PLATFORM]
-    match field.input:
-        case FieldType.MENU:
+    match field.field_type:
+        case FieldType.SELECT:
             return ui.Select(**select_kwargs, options=make_options(discord.SelectOption))
-        case FieldType.SEVERAL:
+        case FieldType.MULTI_SELECT:
             return ui.Select(
                 **select_kwargs, options=make_options(discord.SelectOption), max_values=len(choices)
             )
         case FieldType.ROLES:
-            return ui.RoleSelect(**select_kwargs, max_values=CHOICES)
+            return ui.RoleSelect(**select_kwargs, max_values=MAX_CHOICES)
         case FieldType.RADIO:
             return ui.RadioGroup(**common, options=make_options(discord.RadioGroupOption))
-        case FieldType.TICKS:
+        case FieldType.CHECKBOXES:
             return ui.CheckboxGroup(
                 **select_kwargs, options=make_options(discord.CheckboxGroupOption), max_values=len(choices)
             )
         case FieldType.PERSON | FieldType.PEOPLE if user_ids or not field.value:
-            limit = CHOICES if field.input is FieldType.PEOPLE else 1
+            limit = MAX_CHOICES if field.field_type is FieldType.PEOPLE else 1
             return ui.UserSelect(
                 **select_kwargs,
                 max_values=limit,
                 default_values=[discord.Object(user_id) for user_id in user_ids],
             )
         case _:
-            limit = min(field.most, FIELD_TEXT)
-            value = _date(field, reader) if field.at is not None else field.value[:limit]
-            style = discord.TextStyle.paragraph if field.input is FieldType.LONG else discord.TextStyle.short
+            limit = min(field.max_length, MAX_TEXT_INPUT_LENGTH)
+            value = (
+                _format_date_value(field, locale)
+                if field.initial_datetime is not None
+                else field.value[:limit]
+            )
+            style = (
+                discord.TextStyle.paragraph
+                if field.field_type is FieldType.LONG_TEXT
+                else discord.TextStyle.short
+            )
             return ui.TextInput(**common, style=style, max_length=limit, default=value or None)
 
 
-def _date(field: FormField, reader: UserLocale) -> str:
+def _format_date_value(field: FormField, locale: UserLocale) -> str:
     """Format a date field's value as text, because Discord has no date picker."""
-    assert field.at is not None
-    is_day = field.input is FieldType.DAY or field.value in dict(DATES)
-    return format_short_date(ShortDay(field.at) if is_day else ShortDateTime(field.at), reader)
+    assert field.initial_datetime is not None
+    is_day = field.field_type is FieldType.DAY or field.value in dict(SUGGESTED_DATES)
+    return format_short_date(
+        ShortDay(field.initial_datetime) if is_day else ShortDateTime(field.initial_datetime), locale
+    )
 
 
-def _line(words: LazyText, reader: UserLocale) -> str:
-    return " ".join(format_text(words, reader, PLAIN).split())
+def _format_line(text: LazyText, locale: UserLocale) -> str:
+    return " ".join(format_text(text, locale, PLAIN_MARKUP).split())
 
 
-def submitted(components: Any) -> dict[str, str]:
+def parse_modal_values(components: Any) -> dict[str, str]:
     """Return each submitted field's value as command text, by field name. Malformed parts are skipped."""
     arguments: dict[str, str] = {}
     for label in components if isinstance(components, list) else ():
@@ -177,7 +204,7 @@ def submitted(components: Any) -> dict[str, str]:
             case {"component": {"type": component_type, "custom_id": str(name), "values": [*values]}}:
                 selected = [value for value in values if isinstance(value, str)]
                 arguments[name] = join_list(
-                    _MENTIONS.get(component_type, "{}").format(value) for value in selected
+                    _MENTION_FORMATS.get(component_type, "{}").format(value) for value in selected
                 )
             case {"component": {"custom_id": str(name), **inner}}:
                 value = inner.get("value")

@@ -9,9 +9,9 @@ from typing import Any, Final, Self
 from adapters.common.pagination import MAX_PAGES
 from bot.frozen import frozen
 
-MAX_PRIVATE_PAGES: Final = 2 * MAX_PAGES
+MAX_DM_PAGES: Final = 2 * MAX_PAGES
 """A plain message holds half as much text as a card, so a direct message may have twice as many pages."""
-_IN_THREAD, _BELOW = "+", "."
+_THREAD_SEPARATOR, _PAGE_SEPARATOR = "+", "."
 
 
 @frozen
@@ -33,35 +33,35 @@ class PageIds:
     def __str__(self) -> str:
         return (
             self.first
-            + (_IN_THREAD if self.threaded else _BELOW if self.rest else "")
-            + _BELOW.join(self.rest)
+            + (_THREAD_SEPARATOR if self.threaded else _PAGE_SEPARATOR if self.rest else "")
+            + _PAGE_SEPARATOR.join(self.rest)
         )
 
     @classmethod
     def parse(cls, text: str) -> Self:
         """Parse the string form."""
-        first, threaded, rest = text.partition(_IN_THREAD)
+        first, threaded, rest = text.partition(_THREAD_SEPARATOR)
         if not threaded:
-            first, _, rest = text.partition(_BELOW)
-        return cls(first, tuple(filter(None, rest.split(_BELOW))), bool(threaded))
+            first, _, rest = text.partition(_PAGE_SEPARATOR)
+        return cls(first, tuple(filter(None, rest.split(_PAGE_SEPARATOR))), bool(threaded))
 
-    def beneath(self, channel: str) -> str:
+    def get_overflow_channel(self, channel_id: str) -> str:
         """Return the id of the thread or channel that holds the pages after the first."""
-        return self.first if self.threaded else channel
+        return self.first if self.threaded else channel_id
 
     @property
-    def grows(self) -> bool:
+    def can_grow(self) -> bool:
         """Whether pages can be added in the first message's thread."""
         return self.threaded == bool(self.rest)
 
 
-def mark(nonce: str, page: int, of: int) -> int:
+def make_page_marker(nonce: str, page: int, page_count: int) -> int:
     """Derive the component id that identifies a page from the nonce, page index and page count."""
-    digest = hashlib.sha256(f"{nonce} {page} {of}".encode()).digest()
+    digest = hashlib.sha256(f"{nonce} {page} {page_count}".encode()).digest()
     return int.from_bytes(digest[:4]) % (2**31 - 1000) + 1000
 
 
-def marked(messages: Iterable[Any]) -> Mapping[int, str]:
+def index_by_marker(messages: Iterable[Any]) -> Mapping[int, str]:
     """Map component ids to the ids of the raw messages that contain them.
 
     A card has its marker on the container, and a plain message on its first button or select menu.
@@ -75,16 +75,16 @@ def marked(messages: Iterable[Any]) -> Mapping[int, str]:
     }
 
 
-def pages(nonce: str, ids: Mapping[int, str]) -> tuple[Mapping[int, str], int]:
+def match_pages(nonce: str, ids_by_marker: Mapping[int, str]) -> tuple[Mapping[int, str], int]:
     """Return the ids of the pages with this nonce by page index, and the expected page count.
 
     The count is 0 if nothing, or only the notification line, was found.
     """
     matches = {
-        (page, page_count): ids[marker]
-        for page_count in range(MAX_PRIVATE_PAGES + 1)
+        (page, page_count): ids_by_marker[marker]
+        for page_count in range(MAX_DM_PAGES + 1)
         for page in range(max(page_count, 1))
-        if (marker := mark(nonce, page, page_count)) in ids
+        if (marker := make_page_marker(nonce, page, page_count)) in ids_by_marker
     }
     return {page: message_id for (page, _), message_id in matches.items()}, max(
         (page_count for _, page_count in matches), default=0

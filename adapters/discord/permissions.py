@@ -9,67 +9,74 @@ from typing import Final
 import aiohttp
 import discord
 
-from adapters.discord.interaction import NEEDED, VIEW
+from adapters.discord.interaction import REQUIRED_PERMISSIONS, VIEW_CHANNEL
 from bot.addresses import ChannelRef
 from bot.ports import CheckResult
 
-Place = discord.abc.GuildChannel
-HISTORY, THREADS, IN_THREADS = 1 << 16, 1 << 35, 1 << 38
-_NEEDED_IN_POSTS: Final = {VIEW: NEEDED[VIEW], IN_THREADS: "Send Messages in Threads"}
-_BETTER_IN_POSTS: Final = {
-    HISTORY: "without Read Message History, a message whose fate is unknown may be posted twice there"
+GuildChannel = discord.abc.GuildChannel
+READ_MESSAGE_HISTORY, CREATE_PUBLIC_THREADS, SEND_MESSAGES_IN_THREADS = 1 << 16, 1 << 35, 1 << 38
+_REQUIRED_IN_POSTS: Final = {
+    VIEW_CHANNEL: REQUIRED_PERMISSIONS[VIEW_CHANNEL],
+    SEND_MESSAGES_IN_THREADS: "Send Messages in Threads",
 }
-_BETTER: Final = {
-    **_BETTER_IN_POSTS,
-    THREADS: "without Create Public Threads, what is too long for one message takes several there",
-    IN_THREADS: "without Send Messages in Threads, what is too long for one message takes several there",
+_RECOMMENDED_IN_POSTS: Final = {
+    READ_MESSAGE_HISTORY: "without Read Message History, a message whose fate is unknown may be posted twice there"
 }
-_WITHIN: Final = 10.0
-_AT_ONCE: Final = 5
-_MOST: Final = 50
+_RECOMMENDED: Final = {
+    **_RECOMMENDED_IN_POSTS,
+    CREATE_PUBLIC_THREADS: "without Create Public Threads, what is too long for one message takes several there",
+    SEND_MESSAGES_IN_THREADS: "without Send Messages in Threads, what is too long for one message takes several there",
+}
+_GUILD_TIMEOUT_SECONDS: Final = 10.0
+_MAX_CONCURRENT_GUILDS: Final = 5
+_MAX_GUILDS: Final = 50
 """The number of guilds to check. Checking more would take minutes."""
-_FAULTS = (discord.DiscordException, aiohttp.ClientError, TimeoutError, OSError)
+_REQUEST_ERRORS = (discord.DiscordException, aiohttp.ClientError, TimeoutError, OSError)
 
 
-async def findings(client: discord.Client, homes: Sequence[ChannelRef]) -> Sequence[CheckResult]:
+async def check_channel_permissions(
+    client: discord.Client, channel_refs: Sequence[ChannelRef]
+) -> Sequence[CheckResult]:
     """Check the bot's permissions in the given channels, in at most 50 guilds.
 
     Discord's errors are returned as results, not raised.
     """
-    if not homes:
+    if not channel_refs:
         return ()
     by_guild: dict[str, list[ChannelRef]] = {}
-    for channel_ref in homes:
-        by_guild.setdefault(channel_ref.space, []).append(channel_ref)
-    guild_count, guild_ids = len(by_guild), list(by_guild)[:_MOST]
-    semaphore = asyncio.Semaphore(_AT_ONCE)
+    for channel_ref in channel_refs:
+        by_guild.setdefault(channel_ref.workspace, []).append(channel_ref)
+    guild_count, guild_ids = len(by_guild), list(by_guild)[:_MAX_GUILDS]
+    semaphore = asyncio.Semaphore(_MAX_CONCURRENT_GUILDS)
 
     async def check_guild(guild_id: str) -> list[CheckResult]:
         async with semaphore:
-            return await _in_guild(client, guild_id, by_guild[guild_id])
+            return await _check_guild(client, guild_id, by_guild[guild_id])
 
     results = [
         result
         for guild_results in await asyncio.gather(*map(check_guild, guild_ids))
         for result in guild_results
     ]
-    if guild_count > _MOST:
+    if guild_count > _MAX_GUILDS:
         note = (
-            f"{guild_count - _MOST:,} more were not asked about."
+            f"{guild_count - _MAX_GUILDS:,} more were not asked about."
             " What cannot be posted there stands in the inboxes"
         )
         results.append(CheckResult("Discord's servers", note))
-    if any(result.mend for result in results):
+    if any(result.remedy for result in results):
         return results
     count = sum(len(by_guild[guild_id]) for guild_id in guild_ids)
     return [CheckResult("Discord's homes", f"messages can be posted in each of {count}"), *results]
 
 
-async def _in_guild(client: discord.Client, guild_id: str, homes: Sequence[ChannelRef]) -> list[CheckResult]:
+async def _check_guild(
+    client: discord.Client, guild_id: str, channel_refs: Sequence[ChannelRef]
+) -> list[CheckResult]:
     assert client.user is not None
     subject = f"Discord's server {guild_id}"
     try:
-        async with asyncio.timeout(_WITHIN):
+        async with asyncio.timeout(_GUILD_TIMEOUT_SECONDS):
             guild = await client.fetch_guild(int(guild_id), with_counts=False)
             bot_member, channels = await asyncio.gather(
                 guild.fetch_member(client.user.id), guild.fetch_channels()
@@ -77,13 +84,13 @@ async def _in_guild(client: discord.Client, guild_id: str, homes: Sequence[Chann
             channels_by_id = {str(channel.id): channel for channel in channels}
             return [
                 result
-                for channel_ref in homes
-                for result in await _at(client, channel_ref, bot_member, channels_by_id)
+                for channel_ref in channel_refs
+                for result in await _check_channel(client, channel_ref, bot_member, channels_by_id)
             ]
     except (discord.NotFound, discord.Forbidden):
         remedy = "Invite it again with the link above, or give the groups that lived there another home."
         return [CheckResult(subject, "Convenor is not in it", remedy)]
-    except _FAULTS as error:
+    except _REQUEST_ERRORS as error:
         return [
             CheckResult(
                 subject, f"it cannot be asked about ({type(error).__name__})", "Try again in a minute."
@@ -93,24 +100,29 @@ async def _in_guild(client: discord.Client, guild_id: str, homes: Sequence[Chann
         return [CheckResult(subject, "what Discord says of it cannot be understood", "Update Convenor.")]
 
 
-async def _at(
-    client: discord.Client, home: ChannelRef, us: discord.Member, known: Mapping[str, Place]
+async def _check_channel(
+    client: discord.Client,
+    channel_ref: ChannelRef,
+    bot_member: discord.Member,
+    channels_by_id: Mapping[str, GuildChannel],
 ) -> Sequence[CheckResult]:
-    channel, post = known.get(home.channel), None
-    if channel is None and (post := await _thread(client, home.channel)) is not None:
-        channel = known.get(str(post.parent_id))
+    channel, post = channels_by_id.get(channel_ref.channel), None
+    if channel is None and (post := await _find_thread(client, channel_ref.channel)) is not None:
+        channel = channels_by_id.get(str(post.parent_id))
     if channel is None:
-        subject = f"Discord's channel {home.channel} in “{us.guild.name}”"
+        subject = f"Discord's channel {channel_ref.channel} in “{bot_member.guild.name}”"
         remedy = "Type /group home in another channel of the server, so that the group has one."
         return [CheckResult(subject, "it is no longer there", remedy)]
-    subject = f"Discord's #{(post or channel).name} in “{us.guild.name}”"
+    subject = f"Discord's #{(post or channel).name} in “{bot_member.guild.name}”"
     if post is not None and post.locked:
         return [CheckResult(subject, "this post is locked, and nothing can be posted there", "Unlock it.")]
-    granted = channel.permissions_for(us).value
-    required, recommended = (NEEDED, _BETTER) if post is None else (_NEEDED_IN_POSTS, _BETTER_IN_POSTS)
+    granted = channel.permissions_for(bot_member).value
+    required, recommended = (
+        (REQUIRED_PERMISSIONS, _RECOMMENDED) if post is None else (_REQUIRED_IN_POSTS, _RECOMMENDED_IN_POSTS)
+    )
     if isinstance(channel, discord.ForumChannel) and post is None:
         # In a forum the bot both creates posts and writes in them.
-        required, recommended = NEEDED | _NEEDED_IN_POSTS, _BETTER_IN_POSTS
+        required, recommended = REQUIRED_PERMISSIONS | _REQUIRED_IN_POSTS, _RECOMMENDED_IN_POSTS
     if missing := [name for bit, name in required.items() if not granted & bit]:
         advice = f"In the permissions of this channel, allow Convenor: {', '.join(missing)}."
         return [
@@ -119,7 +131,7 @@ async def _at(
     return [CheckResult(subject, note) for bit, note in recommended.items() if not granted & bit]
 
 
-async def _thread(client: discord.Client, channel_id: str) -> discord.Thread | None:
+async def _find_thread(client: discord.Client, channel_id: str) -> discord.Thread | None:
     """Fetch a thread or forum post by id, because a guild's channel list omits them."""
     try:
         channel = await client.fetch_channel(int(channel_id))

@@ -17,89 +17,96 @@ import aiohttp
 import discord
 import yarl
 
-LONGEST_SLEEP: Final = 30.0
+MAX_RATELIMIT_TIMEOUT: Final = 30.0
 """Seconds above which discord.py raises instead of sleeping. It accepts no lower value."""
-SHORT: Final = 1.0
+MAX_SLEEP_SECONDS: Final = 1.0
 """Delays up to this long are slept through, because the outbox dispatcher would not retry any sooner."""
-_UNSAID: Final = 5.0
+_DEFAULT_RETRY_SECONDS: Final = 5.0
 """The delay to use if Discord gives none, as for edits of old messages (code 30046)."""
-_EVERYTHING: Final = ""
+_GLOBAL_KEY: Final = ""
 _MINOR_ID: Final = re.compile(r"(?<!/channels)(?<!/guilds)/\d+")
 """An id that does not select a bucket. Discord limits by channel and guild, not by message or user."""
-_MANY: Final = 5000
+_PRUNE_THRESHOLD: Final = 5000
 
 
-class RateLimiter:
+class DiscordRateLimiter:
     """The rate limit state of one client. Pass `trace` to the client as `http_trace`."""
 
     def __init__(self) -> None:
-        self._closed: dict[str, float] = {}
+        self._blocked_until: dict[str, float] = {}
         """The event loop time until which each route is rate limited."""
         self.trace = aiohttp.TraceConfig()
-        self.trace.on_request_start.append(self._begins)
-        self.trace.on_request_end.append(self._answered)
+        self.trace.on_request_start.append(self._on_request_start)
+        self.trace.on_request_end.append(self._on_request_end)
 
-    async def _begins(self, session: object, context: Any, request: aiohttp.TraceRequestStartParams) -> None:
-        if not self._closed or not _is_counted(request.headers):
+    async def _on_request_start(
+        self, session: object, context: Any, request: aiohttp.TraceRequestStartParams
+    ) -> None:
+        if not self._blocked_until or not _is_rate_limited(request.headers):
             return
         blocked_until = max(
-            self._closed.get(key, 0.0) for key in (_EVERYTHING, _kind(request.method, request.url))
+            self._blocked_until.get(key, 0.0)
+            for key in (_GLOBAL_KEY, _make_route_key(request.method, request.url))
         )
         wait = blocked_until - asyncio.get_running_loop().time()
-        if wait > SHORT:
+        if wait > MAX_SLEEP_SECONDS:
             raise discord.RateLimited(wait)
         if wait > 0:
             await asyncio.sleep(wait)
 
-    async def _answered(self, session: object, context: Any, request: aiohttp.TraceRequestEndParams) -> None:
-        if not _is_counted(request.headers):
+    async def _on_request_end(
+        self, session: object, context: Any, request: aiohttp.TraceRequestEndParams
+    ) -> None:
+        if not _is_rate_limited(request.headers):
             return
         response, headers = request.response, request.response.headers
         if response.status != 429:
             # discord.py does not remember a limit that is too long to sleep through.
-            wait = _seconds(headers.get("X-RateLimit-Reset-After"))
-            if headers.get("X-RateLimit-Remaining") == "0" and wait > LONGEST_SLEEP:
-                self._close(_kind(request.method, request.url), wait)
+            wait = _parse_seconds(headers.get("X-RateLimit-Reset-After"))
+            if headers.get("X-RateLimit-Remaining") == "0" and wait > MAX_RATELIMIT_TIMEOUT:
+                self._block_route(_make_route_key(request.method, request.url), wait)
             return
-        wait, is_from_discord = retry_after(headers), response.content_type == "application/json"
+        wait, is_from_discord = parse_retry_after(headers), response.content_type == "application/json"
         with suppress(aiohttp.ClientError, ValueError, AttributeError):
-            wait = _seconds((await response.json()).get("retry_after")) or wait
+            wait = _parse_seconds((await response.json()).get("retry_after")) or wait
         response.release()
         if (
             not is_from_discord
             or headers.get("X-RateLimit-Scope") == "global"
             or "X-RateLimit-Global" in headers
         ):
-            self._close(_EVERYTHING, wait or _UNSAID)
+            self._block_route(_GLOBAL_KEY, wait or _DEFAULT_RETRY_SECONDS)
         elif wait:
-            self._close(_kind(request.method, request.url), wait)
-        raise discord.RateLimited(wait or _UNSAID)
+            self._block_route(_make_route_key(request.method, request.url), wait)
+        raise discord.RateLimited(wait or _DEFAULT_RETRY_SECONDS)
 
-    def _close(self, kind: str, seconds: float) -> None:
+    def _block_route(self, route_key: str, seconds: float) -> None:
         now = asyncio.get_running_loop().time()
-        if len(self._closed) > _MANY:
-            self._closed = {
-                key: blocked_until for key, blocked_until in self._closed.items() if blocked_until > now
+        if len(self._blocked_until) > _PRUNE_THRESHOLD:
+            self._blocked_until = {
+                key: blocked_until
+                for key, blocked_until in self._blocked_until.items()
+                if blocked_until > now
             }
-        self._closed[kind] = now + seconds
+        self._blocked_until[route_key] = now + seconds
 
 
-def retry_after(headers: Mapping[str, str]) -> float:
+def parse_retry_after(headers: Mapping[str, str]) -> float:
     """Return the Retry-After header in seconds, or 0 if it is missing or invalid."""
-    return _seconds(headers.get("Retry-After"))
+    return _parse_seconds(headers.get("Retry-After"))
 
 
-def _seconds(said: Any) -> float:
+def _parse_seconds(value: Any) -> float:
     try:
-        return max(float(said), 0.0)
+        return max(float(value), 0.0)
     except (TypeError, ValueError):
         return 0.0
 
 
-def _is_counted(headers: Mapping[str, str]) -> bool:
+def _is_rate_limited(headers: Mapping[str, str]) -> bool:
     """Return whether the bot's limits apply. Interaction responses carry no token and are exempt."""
     return "Authorization" in headers
 
 
-def _kind(method: str, url: yarl.URL) -> str:
+def _make_route_key(method: str, url: yarl.URL) -> str:
     return f"{method} {_MINOR_ID.sub('', url.path)}"

@@ -10,94 +10,107 @@ from typing import Final
 import discord
 from discord import ui
 
-from adapters.discord.command_mentions import UNTOLD, CommandMentions
-from adapters.discord.errors import ANSWERED, CONNECTION_ERRORS, UNREADABLE
-from adapters.discord.interaction import locale_of
-from adapters.discord.limits import CHOICE, CHOICES, FILE
-from adapters.discord.modals import modal
-from adapters.discord.rendering import rendered, rendered_reply, row
+from adapters.discord.command_mentions import NO_COMMAND_MENTIONS, CommandMentions
+from adapters.discord.errors import ALREADY_ACKNOWLEDGED, CONNECTION_ERRORS, MALFORMED_RESPONSE_ERRORS
+from adapters.discord.interaction import get_locale_code
+from adapters.discord.limits import MAX_ATTACHMENT_BYTES, MAX_CHOICE_LENGTH, MAX_CHOICES
+from adapters.discord.modals import render_modal
+from adapters.discord.rendering import make_action_row, render_blocks, render_reply
 from bot.blocks import Button, ButtonRow, Paragraph
-from bot.framework.buttons import EDIT
-from bot.framework.pagination import page_buttons
+from bot.framework.buttons import EDIT_PATH
+from bot.framework.pagination import make_pagination_buttons
 from bot.i18n import Text
 from bot.models.interactions import Attachment, Form, Reply, Response, Suggestions, UserLocale
 from bot.rendering.truncation import format_one_line
 
 log = logging.getLogger(__name__)
 
-_TURNING: Final = 3
+_PAGINATION_COMPONENTS: Final = 3
 """The components used by the pagination row: the row itself and two buttons."""
 
 
 # Sending. Except for `send_error_notice`, these raise `discord.HTTPException` or a connection error.
 
 
-async def send(
-    source: discord.Interaction, answer: Response, view: ui.LayoutView, hints: CommandMentions
+async def send_response(
+    interaction: discord.Interaction,
+    response: Response,
+    view: ui.LayoutView,
+    command_mentions: CommandMentions,
 ) -> None:
     """Send the initial response, which Discord requires within three seconds.
 
     A form opens as a modal where Discord allows it. Otherwise `view`, the rendered response, is sent as an
     ephemeral message.
     """
-    responder, interaction_type = source.response, source.type
-    if isinstance(answer, Form) and interaction_type is not discord.InteractionType.modal_submit:
-        discord_modal = modal(answer, hints)
-        await _twice(lambda: responder.send_modal(discord_modal))
+    responder, interaction_type = interaction.response, interaction.type
+    if isinstance(response, Form) and interaction_type is not discord.InteractionType.modal_submit:
+        discord_modal = render_modal(response, command_mentions)
+        await _call_with_retry(lambda: responder.send_modal(discord_modal))
     elif (
         interaction_type is discord.InteractionType.component
-        and source.message
-        and source.message.flags.ephemeral
+        and interaction.message
+        and interaction.message.flags.ephemeral
     ):
         # An ephemeral message is replaced by the next response. Other messages are left alone.
-        await _twice(lambda: responder.edit_message(view=view, attachments=_files(answer)))
+        await _call_with_retry(lambda: responder.edit_message(view=view, attachments=_make_files(response)))
     else:
-        await _twice(lambda: responder.send_message(view=view, files=_files(answer), ephemeral=True))
+        await _call_with_retry(
+            lambda: responder.send_message(view=view, files=_make_files(response), ephemeral=True)
+        )
 
 
-async def defer(source: discord.Interaction) -> None:
+async def defer_response(interaction: discord.Interaction) -> None:
     """Acknowledge the interaction, which allows 15 minutes for the response."""
-    await _twice(lambda: source.response.defer(ephemeral=True, thinking=True))
+    await _call_with_retry(lambda: interaction.response.defer(ephemeral=True, thinking=True))
 
 
-async def send_late(source: discord.Interaction, answer: Response, view: ui.LayoutView) -> None:
+async def send_deferred_response(
+    interaction: discord.Interaction, response: Response, view: ui.LayoutView
+) -> None:
     """Replace a deferred response's loading state with the rendered response."""
-    await _twice(lambda: source.edit_original_response(view=view, attachments=_files(answer)))
+    await _call_with_retry(
+        lambda: interaction.edit_original_response(view=view, attachments=_make_files(response))
+    )
 
 
-async def suggest(source: discord.Interaction, choices: Suggestions) -> None:
+async def send_autocomplete(interaction: discord.Interaction, suggestions: Suggestions) -> None:
     """Send up to 25 autocomplete choices, omitting those whose value is empty or too long."""
-    locale = _reader(source)
+    locale = _get_user_locale(interaction)
     items = [
         discord.app_commands.Choice(
-            name=format_one_line(item.label, locale, CHOICE) or item.value, value=item.value
+            name=format_one_line(item.label, locale, MAX_CHOICE_LENGTH) or item.value, value=item.value
         )
-        for item in choices.items[:CHOICES]
-        if 0 < len(item.value) <= CHOICE
+        for item in suggestions.items[:MAX_CHOICES]
+        if 0 < len(item.value) <= MAX_CHOICE_LENGTH
     ]
-    await _twice(lambda: source.response.autocomplete(items))
+    await _call_with_retry(lambda: interaction.response.autocomplete(items))
 
 
-async def say(source: discord.Interaction, words: Paragraph, hints: CommandMentions = UNTOLD) -> None:
+async def send_error_notice(
+    interaction: discord.Interaction,
+    notice: Paragraph,
+    command_mentions: CommandMentions = NO_COMMAND_MENTIONS,
+) -> None:
     """Send an ephemeral notice in place of the response. Autocomplete interactions are ignored.
 
     If this also fails, the failure is logged and the user sees Discord's own error message.
     """
-    if source.type is discord.InteractionType.autocomplete:
+    if interaction.type is discord.InteractionType.autocomplete:
         return
-    view = rendered((words,), _reader(source), hints).view()
+    view = render_blocks((notice,), _get_user_locale(interaction), command_mentions).make_view()
     try:
         try:
-            await _twice(lambda: source.response.send_message(view=view, ephemeral=True))
+            await _call_with_retry(lambda: interaction.response.send_message(view=view, ephemeral=True))
         except (discord.InteractionResponded, discord.HTTPException) as error:
-            if isinstance(error, discord.HTTPException) and error.code != ANSWERED:
+            if isinstance(error, discord.HTTPException) and error.code != ALREADY_ACKNOWLEDGED:
                 raise
-            await _twice(lambda: source.edit_original_response(view=view))
+            await _call_with_retry(lambda: interaction.edit_original_response(view=view))
     except (discord.HTTPException, *CONNECTION_ERRORS) as error:
         log.warning("nothing could be said: %s", type(error).__name__, extra={"action": "answer_lost"})
 
 
-async def _twice(call: Callable[[], Awaitable[object]]) -> None:
+async def _call_with_retry(call: Callable[[], Awaitable[object]]) -> None:
     """Run a call, and retry once after a connection error, which discord.py does not do."""
     for is_retry in (False, True):
         try:
@@ -108,62 +121,70 @@ async def _twice(call: Callable[[], Awaitable[object]]) -> None:
             raise
         except discord.HTTPException as error:
             # On a retry, this code means that the first attempt arrived.
-            if not is_retry or error.code != ANSWERED:
+            if not is_retry or error.code != ALREADY_ACKNOWLEDGED:
                 raise
-        except UNREADABLE as error:  # The response was delivered, so an error notice must not replace it.
+        except (
+            MALFORMED_RESPONSE_ERRORS
+        ) as error:  # The response was delivered, so an error notice must not replace it.
             log.warning("Discord's answer cannot be read: %r", error, extra={"action": "odd_answer"})
         return
 
 
-def _reader(source: discord.Interaction) -> UserLocale:
-    return UserLocale(locale_of(source).partition("-")[0] or "en")
+def _get_user_locale(interaction: discord.Interaction) -> UserLocale:
+    return UserLocale(get_locale_code(interaction).partition("-")[0] or "en")
 
 
 # Rendering
 
 
-def message(answer: Response, hints: CommandMentions) -> tuple[ui.LayoutView, bool]:
+def render_response(response: Response, command_mentions: CommandMentions) -> tuple[ui.LayoutView, bool]:
     """Render a response as one message, and return it with whether it fits without truncation.
 
     A form becomes a button that opens it, because Discord cannot show a modal after a modal submission or a
     deferral.
     """
-    if file := _file_of(answer):
-        view = rendered(file.beside, answer.reader, hints).view()
+    if file := _find_attachment(response):
+        view = render_blocks(file.caption, response.locale, command_mentions).make_view()
         view.add_item(ui.File(f"attachment://{file.name}"))
         return view, True
-    reply = Reply(_to_open(answer), reader=answer.reader) if isinstance(answer, Form) else answer
-    rendered_message = rendered_reply(reply, hints)
+    reply = (
+        Reply(_make_form_prompt(response), locale=response.locale) if isinstance(response, Form) else response
+    )
+    rendered_message = render_reply(reply, command_mentions)
     fits = len(rendered_message.pages) == 1
-    return (rendered_message if fits else rendered_reply(reply, hints, most=1)).view(), fits
+    return (
+        rendered_message if fits else render_reply(reply, command_mentions, max_pages=1)
+    ).make_view(), fits
 
 
-def one_page(reply: Reply, draft: str, page: int, hints: CommandMentions) -> ui.LayoutView:
+def render_reply_page(
+    reply: Reply, draft: str, page: int, command_mentions: CommandMentions
+) -> ui.LayoutView:
     """Render one page of a long reply, with pagination buttons.
 
     Pages are counted from 1. A number beyond the end gives the last page.
     """
-    rendered_message = rendered_reply(reply, hints, spare=_TURNING)
+    rendered_message = render_reply(reply, command_mentions, reserved_components=_PAGINATION_COMPONENTS)
     page_count = len(rendered_message.pages)
     page = min(page, page_count)
-    view = rendered_message.view(page - 1)
-    if buttons := page_buttons(draft, page, page_count):
-        view.add_item(row(buttons, reply.reader))
+    view = rendered_message.make_view(page - 1)
+    if buttons := make_pagination_buttons(draft, page, page_count):
+        view.add_item(make_action_row(buttons, reply.locale))
     return view
 
 
-def _file_of(answer: Response) -> Attachment | None:
+def _find_attachment(response: Response) -> Attachment | None:
     """Return the response's attachment if Discord accepts its size. Otherwise the reply is paginated."""
-    file = answer.file if isinstance(answer, Reply) else None
-    return file if file and len(file.text.encode()) <= FILE else None
+    file = response.attachment if isinstance(response, Reply) else None
+    return file if file and len(file.text.encode()) <= MAX_ATTACHMENT_BYTES else None
 
 
-def _files(answer: Response) -> list[discord.File]:
+def _make_files(response: Response) -> list[discord.File]:
     """Create the response's files. Call this for each request: a file can be sent only once."""
-    file = _file_of(answer)
+    file = _find_attachment(response)
     return [discord.File(BytesIO(file.text.encode()), file.name)] if file else []
 
 
-def _to_open(form: Form) -> tuple[Paragraph, ButtonRow]:
-    button = Button(Text("Open the form"), EDIT, (("draft", form.draft),))
+def _make_form_prompt(form: Form) -> tuple[Paragraph, ButtonRow]:
+    button = Button(Text("Open the form"), EDIT_PATH, (("draft", form.draft),))
     return Paragraph(Text("A little more is needed.")), ButtonRow((button,))

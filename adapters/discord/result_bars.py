@@ -13,22 +13,22 @@ from typing import Final
 
 WIDTH, HEIGHT, GAP = 560, 8, 4
 """The image size and the gap between segments, in pixels."""
-_COLOURS: Final = (0x0072B2, 0xE69F00, 0x80848E, 0x009E73, 0xD55E00, 0x56B4E9, 0xCC79A7, 0xF0E442)
+_COLORS: Final = (0x0072B2, 0xE69F00, 0x80848E, 0x009E73, 0xD55E00, 0x56B4E9, 0xCC79A7, 0xF0E442)
 """A colour-blind-safe palette: yes, no and abstain, then further options."""
-MOST: Final = len(_COLOURS)
+MAX_SEGMENTS: Final = len(_COLORS)
 
 
-def name_of(numbers: Iterable[int]) -> str:
+def make_bar_filename(counts: Iterable[int]) -> str:
     """Build the file name that encodes a bar's counts."""
-    return f"bar-{'-'.join(map(str, numbers))}.png"
+    return f"bar-{'-'.join(map(str, counts))}.png"
 
 
 @lru_cache(maxsize=256)
-def drawn(name: str) -> bytes:
+def render_bar_png(filename: str) -> bytes:
     """Render the bar that a file name encodes as a PNG image."""
-    counts = [int(count) for count in name.removeprefix("bar-").removesuffix(".png").split("-")]
-    scanline = b"\0" + _line(counts)
-    palette = b"".join(color.to_bytes(3, "big") for color in (0, *_COLOURS))
+    counts = [int(count) for count in filename.removeprefix("bar-").removesuffix(".png").split("-")]
+    scanline = b"\0" + _make_scanline(counts)
+    palette = b"".join(color.to_bytes(3, "big") for color in (0, *_COLORS))
     chunks = (
         (b"IHDR", struct.pack(">IIBBBBB", WIDTH, HEIGHT, 8, 3, 0, 0, 0)),
         (b"PLTE", palette),
@@ -36,13 +36,13 @@ def drawn(name: str) -> bytes:
         (b"IDAT", zlib.compress(scanline * HEIGHT, 9)),
         (b"IEND", b""),
     )
-    return b"\x89PNG\r\n\x1a\n" + b"".join(_part(chunk_type, data) for chunk_type, data in chunks)
+    return b"\x89PNG\r\n\x1a\n" + b"".join(_make_chunk(chunk_type, data) for chunk_type, data in chunks)
 
 
-def _line(numbers: Sequence[int]) -> bytes:
+def _make_scanline(counts: Sequence[int]) -> bytes:
     """Return one row of pixels as palette indexes."""
-    segments = [(color, count) for color, count in enumerate(numbers, 1) if count]
-    usable_width, total = WIDTH - GAP * (len(segments) - 1), sum(numbers)
+    segments = [(color, count) for color, count in enumerate(counts, 1) if count]
+    usable_width, total = WIDTH - GAP * (len(segments) - 1), sum(counts)
     pixels, start = bytearray(), 0
     for color, count in segments:
         end = start + count
@@ -51,5 +51,5 @@ def _line(numbers: Sequence[int]) -> bytes:
     return bytes(pixels[:WIDTH]).ljust(WIDTH, b"\0")
 
 
-def _part(kind: bytes, data: bytes) -> bytes:
-    return struct.pack(">I", len(data)) + kind + data + struct.pack(">I", zlib.crc32(kind + data))
+def _make_chunk(chunk_type: bytes, data: bytes) -> bytes:
+    return struct.pack(">I", len(data)) + chunk_type + data + struct.pack(">I", zlib.crc32(chunk_type + data))

@@ -10,18 +10,18 @@ from typing import Any, Final
 
 from adapters.discord.errors import DiscordApiError
 from adapters.discord.internals import Route
-from bot.addresses import ROLE, AccountRef, ChannelRef, MessageRef
+from bot.addresses import ROLE_MARK, AccountRef, ChannelRef, MessageRef
 from bot.errors import DeliveryFailure
 
-_ROUTE: Final = "/guilds/{guild_id}/members/{user_id}/roles/{role_id}"
-_BETWEEN: Final = "+"
-_NO_MEMBER: Final = 10007
+_MEMBER_ROLE_ROUTE: Final = "/guilds/{guild_id}/members/{user_id}/roles/{role_id}"
+_ID_SEPARATOR: Final = "+"
+_UNKNOWN_MEMBER: Final = 10007
 
-Call = Callable[[Route], Awaitable[Any]]
+ApiCall = Callable[[Route], Awaitable[Any]]
 
 
-async def give(
-    call: Call, role: ChannelRef, now: Iterable[AccountRef], before: MessageRef | None
+async def assign_role(
+    call_api: ApiCall, role: ChannelRef, accounts: Iterable[AccountRef], previous: MessageRef | None
 ) -> MessageRef:
     """Add a role to the given accounts, and remove it from the others in the previous assignment.
 
@@ -30,23 +30,25 @@ async def give(
     Raises:
         GatewayError: A request failed.
     """
-    user_ids = [account.user for account in now]
-    previous_ids = before.message.split(_BETWEEN) if before is not None and before.message else []
+    user_ids = [account.user for account in accounts]
+    previous_ids = previous.message.split(_ID_SEPARATOR) if previous is not None and previous.message else []
     for user_id in previous_ids:
         if user_id not in user_ids:
-            await _change(call, "DELETE", role, user_id)
+            await _update_member_role(call_api, "DELETE", role, user_id)
     for user_id in user_ids:
-        await _change(call, "PUT", role, user_id)
-    return MessageRef(role, _BETWEEN.join(user_ids))
+        await _update_member_role(call_api, "PUT", role, user_id)
+    return MessageRef(role, _ID_SEPARATOR.join(user_ids))
 
 
-async def _change(call: Call, method: str, role: ChannelRef, user: str) -> None:
-    role_id = role.channel.removeprefix(ROLE)
+async def _update_member_role(call_api: ApiCall, method: str, role: ChannelRef, user_id: str) -> None:
+    role_id = role.channel.removeprefix(ROLE_MARK)
     try:
-        await call(Route(method, _ROUTE, guild_id=role.space, user_id=user, role_id=role_id))
+        await call_api(
+            Route(method, _MEMBER_ROLE_ROUTE, guild_id=role.workspace, user_id=user_id, role_id=role_id)
+        )
     except DiscordApiError as error:
-        if error.code == _NO_MEMBER:
+        if error.code == _UNKNOWN_MEMBER:
             return  # The user has left the guild.
-        if error.permanent and error.hindrance is None:
-            error.hindrance = DeliveryFailure.NO_CHANNEL  # The role has been deleted.
+        if error.permanent and error.failure is None:
+            error.failure = DeliveryFailure.NO_CHANNEL  # The role has been deleted.
         raise

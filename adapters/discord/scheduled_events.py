@@ -11,25 +11,25 @@ from datetime import datetime
 from typing import Any, Final
 
 from adapters.discord.errors import DiscordApiError
-from adapters.discord.interaction import VIEW
+from adapters.discord.interaction import VIEW_CHANNEL
 from adapters.discord.internals import Route
 from bot.addresses import ChannelRef, MessageRef
 from bot.models.interactions import MessageContent
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
-from bot.rendering.truncation import truncate
+from bot.rendering.truncation import truncate_text
 
-_EVENTS: Final = "/guilds/{guild_id}/scheduled-events"
-_EVENT: Final = f"{_EVENTS}/{{event_id}}"
-_MEMBERS, _ELSEWHERE, _RUNS = 2, 3, 2
+_EVENTS_ROUTE: Final = "/guilds/{guild_id}/scheduled-events"
+_EVENT_ROUTE: Final = f"{_EVENTS_ROUTE}/{{event_id}}"
+_GUILD_ONLY, _EXTERNAL, _ACTIVE = 2, 3, 2
 """Discord's values for the privacy level, entity type and status of an event."""
-_NAME, _PLACE, _ABOUT = 100, 100, 1000
+_MAX_NAME_LENGTH, _MAX_LOCATION_LENGTH, _MAX_DESCRIPTION_LENGTH = 100, 100, 1000
 
-Call = Callable[..., Awaitable[Any]]
+ApiCall = Callable[..., Awaitable[Any]]
 
 
-async def show(
-    call: Call, events: ChannelRef, view: MessageContent, before: MessageRef | None = None
+async def upsert_event(
+    call_api: ApiCall, channel_ref: ChannelRef, content: MessageContent, previous: MessageRef | None = None
 ) -> MessageRef:
     """Create or update a meeting's event, or mark it as active once the meeting has started.
 
@@ -38,67 +38,79 @@ async def show(
     Raises:
         GatewayError: A request failed temporarily. Permanent rejections are ignored.
     """
-    event_id = before.message if before is not None else ""
+    event_id = previous.message if previous is not None else ""
     try:
-        if not event_id and await _is_open(call, events):
-            event_id = await _find(call, events, view) if view.doubted else ""
+        if not event_id and await _is_public_channel(call_api, channel_ref):
+            event_id = (
+                await _find_event_id(call_api, channel_ref, content) if content.may_be_duplicate else ""
+            )
             if not event_id:
-                created = await call(Route("POST", _EVENTS, guild_id=events.space), _body(view))
+                created = await call_api(
+                    Route("POST", _EVENTS_ROUTE, guild_id=channel_ref.workspace), _make_event_payload(content)
+                )
                 event_id = str(created["id"])
         elif event_id:
-            body = {"status": _RUNS} if _has_begun(view) else _body(view)
-            await call(Route("PATCH", _EVENT, guild_id=events.space, event_id=event_id), body)
+            body = {"status": _ACTIVE} if _has_started(content) else _make_event_payload(content)
+            await call_api(
+                Route("PATCH", _EVENT_ROUTE, guild_id=channel_ref.workspace, event_id=event_id), body
+            )
     except DiscordApiError as error:
         if not error.permanent:
             raise
-    return MessageRef(events, event_id)
+    return MessageRef(channel_ref, event_id)
 
 
-async def delete(call: Call, event: MessageRef) -> None:
+async def delete_event(call_api: ApiCall, event: MessageRef) -> None:
     """Delete the event if there is one, ignoring permanent rejections."""
     if not event.message:
         return
     try:
-        await call(Route("DELETE", _EVENT, guild_id=event.channel.space, event_id=event.message))
+        await call_api(
+            Route("DELETE", _EVENT_ROUTE, guild_id=event.channel.workspace, event_id=event.message)
+        )
     except DiscordApiError as error:
         if not error.permanent:
             raise
 
 
-async def _is_open(call: Call, events: ChannelRef) -> bool:
+async def _is_public_channel(call_api: ApiCall, channel_ref: ChannelRef) -> bool:
     """Return whether no overwrite hides the group's channel from @everyone."""
-    channel = await call(Route("GET", "/channels/{channel_id}", channel_id=events.thread))
+    channel = await call_api(Route("GET", "/channels/{channel_id}", channel_id=channel_ref.thread))
     everyone_overwrites = [
-        overwrite for overwrite in channel.get("permission_overwrites", ()) if overwrite["id"] == events.space
+        overwrite
+        for overwrite in channel.get("permission_overwrites", ())
+        if overwrite["id"] == channel_ref.workspace
     ]
-    return not any(int(overwrite["deny"]) & VIEW for overwrite in everyone_overwrites)
+    return not any(int(overwrite["deny"]) & VIEW_CHANNEL for overwrite in everyone_overwrites)
 
 
-async def _find(call: Call, events: ChannelRef, view: MessageContent) -> str:
+async def _find_event_id(call_api: ApiCall, channel_ref: ChannelRef, content: MessageContent) -> str:
     """Return the id of an event that an earlier attempt created, or "" if there is none."""
-    body = _body(view)
-    for event in await call(Route("GET", _EVENTS, guild_id=events.space)):
+    body = _make_event_payload(content)
+    for event in await call_api(Route("GET", _EVENTS_ROUTE, guild_id=channel_ref.workspace)):
         starts_at = datetime.fromisoformat(event["scheduled_start_time"])
-        if event["name"] == body["name"] and starts_at == view.dates[0].starts:
+        if event["name"] == body["name"] and starts_at == content.calendar_events[0].starts_at:
             return str(event["id"])
     return ""
 
 
-def _has_begun(view: MessageContent) -> bool:
-    return view.reader.now is not None and view.dates[0].starts <= view.reader.now
+def _has_started(content: MessageContent) -> bool:
+    return content.locale.now is not None and content.calendar_events[0].starts_at <= content.locale.now
 
 
-def _body(view: MessageContent) -> dict[str, Any]:
+def _make_event_payload(content: MessageContent) -> dict[str, Any]:
     """Build the event's payload. A location that is too long for its field appears only in the description."""
-    (date,) = view.dates
-    assert date.ends is not None, "a meeting has an end"
-    description = render_plain_text(view.blocks, view.reader)
+    (date,) = content.calendar_events
+    assert date.ends_at is not None, "a meeting has an end"
+    description = render_plain_text(content.blocks, content.locale)
     return {
-        "name": truncate(format_text(date.title, view.reader, PlainMarkup()), _NAME),
-        "description": truncate(description, _ABOUT),
-        "scheduled_start_time": date.starts.isoformat(),
-        "scheduled_end_time": date.ends.isoformat(),
-        "privacy_level": _MEMBERS,
-        "entity_type": _ELSEWHERE,
-        "entity_metadata": {"location": date.place if 0 < len(date.place) <= _PLACE else "Discord"},
+        "name": truncate_text(format_text(date.title, content.locale, PlainMarkup()), _MAX_NAME_LENGTH),
+        "description": truncate_text(description, _MAX_DESCRIPTION_LENGTH),
+        "scheduled_start_time": date.starts_at.isoformat(),
+        "scheduled_end_time": date.ends_at.isoformat(),
+        "privacy_level": _GUILD_ONLY,
+        "entity_type": _EXTERNAL,
+        "entity_metadata": {
+            "location": date.location if 0 < len(date.location) <= _MAX_LOCATION_LENGTH else "Discord"
+        },
     }

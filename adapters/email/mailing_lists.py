@@ -21,70 +21,78 @@ from bot.ports import SentEmail, T
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import list_buttons, render_notification, render_plain_text
 
-WIDTH: Final = 72
+MAX_LINE_LENGTH: Final = 72
 _PLAIN: Final = PlainMarkup()
 
 
-class ListPosts(Generic[T]):
+class ListPostBuilder(Generic[T]):
     """A builder of emails for mailing lists. `url` is the site's public URL."""
 
     def __init__(self, url: str) -> None:
         self._url = url
 
-    async def write(
-        self, services: Services[T], channel: ChannelRef, view: MessageContent, until: datetime
+    async def build_email(
+        self, services: Services[T], channel: ChannelRef, content: MessageContent, until: datetime
     ) -> tuple[EmailMessage, SentEmail]:
         """Build a list post without its sender headers, and the record needed to match replies to it."""
         now = services.clock.now()
 
         def load(tx: T) -> tuple[Group | None, SentEmail | None]:
-            parent = tx.letter(view.answers.message) if view.answers else None
-            return tx.context(None, channel, None).group, parent
+            parent = tx.find_sent_email(content.reply_to.message) if content.reply_to else None
+            return tx.load_context(None, channel, None).group, parent
 
         group, parent = await services.engine.store.read(load)
-        subject = " ".join(render_notification(view, SubjectMarkup()).split())
+        subject = " ".join(render_notification(content, SubjectMarkup()).split())
         if parent is not None:
             subject = f"Re: {parent.subject.removeprefix('Re: ')}"
         poll_keys = {
             arguments["poll"]
-            for button in list_buttons(view.blocks)
+            for button in list_buttons(content.blocks)
             if "poll" in (arguments := dict(button.values))
         }
-        polls = (*poll_keys,) if len(poll_keys) == 1 else parent.polls if parent else ()
+        polls = (*poll_keys,) if len(poll_keys) == 1 else parent.poll_keys if parent else ()
         message = EmailMessage()
         message["Subject"] = subject[:200]
         message["To"] = channel.channel
         message["Date"] = format_datetime(now)
-        if view.answers is not None:
-            message["In-Reply-To"] = message["References"] = view.answers.message
-        message.set_content(self._text(view, group, now, asks=parent is None and len(poll_keys) == 1))
+        if content.reply_to is not None:
+            message["In-Reply-To"] = message["References"] = content.reply_to.message
+        message.set_content(
+            self._render_body(content, group, now, is_call_to_vote=parent is None and len(poll_keys) == 1)
+        )
         list_account = AccountRef(WEB_PLATFORM, "", channel.channel)
-        return message, SentEmail(view.nonce, list_account, polls, "", now, until, subject)
+        return message, SentEmail(content.nonce, list_account, polls, "", now, until, subject)
 
-    def _text(self, view: MessageContent, group: Group | None, now: datetime, *, asks: bool) -> str:
-        blocks = [block for block in view.blocks if not isinstance(block, ButtonRow | Select)]
-        without_ids = [replace(block, id="") if isinstance(block, Footnote) else block for block in blocks]
-        body = render_plain_text(without_ids, view.reader, buttons=False, markup=EmailMarkup())
+    def _render_body(
+        self, content: MessageContent, group: Group | None, now: datetime, *, is_call_to_vote: bool
+    ) -> str:
+        blocks = [block for block in content.blocks if not isinstance(block, ButtonRow | Select)]
+        without_ids = [
+            replace(block, short_id="") if isinstance(block, Footnote) else block for block in blocks
+        ]
+        body = render_plain_text(without_ids, content.locale, buttons=False, markup=EmailMarkup())
         if group is not None:
-            link = self._page(group, blocks, now)
+            link = self._get_page_url(group, blocks, now)
             link_text = Text("Read it here: {link}", link=link)
-            if asks:
+            if is_call_to_vote:
                 link_text = Text("Members vote by their own e-mail. {here}", here=link_text)
-            body = f"{body}\n\n{format_text(link_text, view.reader, _PLAIN)}"
-        return "\n".join(wrapped(body.splitlines())) + "\n"
+            body = f"{body}\n\n{format_text(link_text, content.locale, _PLAIN)}"
+        return "\n".join(wrap_email_lines(body.splitlines())) + "\n"
 
-    def _page(self, group: Group, blocks: Sequence[Block], now: datetime) -> str:
+    def _get_page_url(self, group: Group, blocks: Sequence[Block], now: datetime) -> str:
         """Return the URL of the public page, or of the sign-in page if the group is not public."""
-        if group.public_from is None or group.public_from > now or not group.address:
+        if group.public_from is None or group.public_from > now or not group.slug:
             return f"{self._url}/in"
-        ids = [block.id for block in blocks if isinstance(block, Footnote) and block.id]
-        return "/".join((self._url, group.address, *ids[:1]))
+        ids = [block.short_id for block in blocks if isinstance(block, Footnote) and block.short_id]
+        return "/".join((self._url, group.slug, *ids[:1]))
 
 
-def wrapped(lines: Iterable[str]) -> Iterable[str]:
+def wrap_email_lines(lines: Iterable[str]) -> Iterable[str]:
     """Wrap long lines without breaking URLs.
 
     Continuation lines are indented, so that a comment cannot start a line that looks like Convenor's own.
     """
-    wrapper = TextWrapper(WIDTH, subsequent_indent="  ", break_long_words=False, break_on_hyphens=False)
-    return (wrapper.fill(line) if len(line) > WIDTH else line for line in lines)
+    wrapper = TextWrapper(
+        MAX_LINE_LENGTH, subsequent_indent="  ", break_long_words=False, break_on_hyphens=False
+    )
+    return (wrapper.fill(line) if len(line) > MAX_LINE_LENGTH else line for line in lines)

@@ -7,14 +7,14 @@ from collections.abc import Sequence
 from time import monotonic
 from typing import Final, Generic
 
-from adapters.common.links.public_url import PublicAddress, is_trial
+from adapters.common.links.group_creation import GroupCreationPolicy, make_first_group_url
+from adapters.common.links.public_url import PublicUrlMonitor, is_trial_setup
 from adapters.common.links.signing import LinkSigner
-from adapters.common.links.start import WhoStarts, first_link
 from adapters.email.gateway import EmailGateway, OutgoingEmail
-from adapters.email.inbound.imap import Mailbox, awaited, faults
-from adapters.email.inbound.replies import Replies
-from adapters.email.inbound.sandbox import MailReader
-from bot.addresses import WEB_PLATFORM, ChannelRef, mail_address
+from adapters.email.inbound.imap import MailboxWatcher, list_imap_errors, wait_for_email
+from adapters.email.inbound.replies import EmailReplyHandler
+from adapters.email.inbound.sandbox import SandboxedEmailParser
+from bot.addresses import WEB_PLATFORM, ChannelRef, parse_email_address
 from bot.blocks import Paragraph
 from bot.engine.platform import Services
 from bot.errors import GatewayError
@@ -42,17 +42,19 @@ class EmailPlatform(Generic[T]):
 
     name = WEB_PLATFORM
 
-    def __init__(self, settings: Settings, links: LinkSigner, address: PublicAddress, clock: Clock) -> None:
+    def __init__(
+        self, settings: Settings, links: LinkSigner, url_monitor: PublicUrlMonitor, clock: Clock
+    ) -> None:
         self._settings = settings
         self._links = links
-        self._address = address
+        self._url_monitor = url_monitor
         self.gateway: EmailGateway[T] = EmailGateway(settings, links, clock)
-        self.mailbox: Mailbox | None = None
+        self.mailbox: MailboxWatcher | None = None
         """The mailbox in which replies arrive. None if replies are not read."""
-        if settings.reads_mail and settings.imap_url:
-            self.mailbox = Mailbox(settings.imap_url.get_secret_value(), clock)
+        if settings.can_receive_email and settings.imap_url:
+            self.mailbox = MailboxWatcher(settings.imap_url.get_secret_value(), clock)
 
-    async def check(self, homes: Sequence[ChannelRef]) -> Sequence[CheckResult]:
+    async def check(self, channels: Sequence[ChannelRef]) -> Sequence[CheckResult]:
         """Check the public URL, the SMTP server and the mailbox, as far as they are configured."""
         settings = self._settings
         if settings.smtp_url is None and settings.mail_from is None:
@@ -61,34 +63,38 @@ class EmailPlatform(Generic[T]):
                     "e-mail", "is not set, so people need Slack, Discord or a link from a coordinator"
                 )
             ]
-        results = [await self._address.check()] if settings.mails else []
+        results = [await self._url_monitor.check()] if settings.can_send_email else []
         results += await self.gateway.check()
-        if settings.reads_mail:
-            results.append(await self._mails_itself())
+        if settings.can_receive_email:
+            results.append(await self._check_round_trip())
         return results
 
-    async def send_test(self, typed: str) -> CheckResult:
+    async def send_test_email(self, address: str) -> CheckResult:
         """Send a test email, and report the result for `convenor check`.
 
         Clicking its button tests both delivery and the public URL, and lets the recipient create a group.
         """
         try:
-            to = mail_address(typed)
+            to = parse_email_address(address)
         except ValueError:
             return CheckResult(
-                "test e-mail", f"{typed[:80]!r} is no e-mail address", "Write it as in --mail ana@example.org"
+                "test e-mail",
+                f"{address[:80]!r} is no e-mail address",
+                "Write it as in --mail ana@example.org",
             )
-        if not self._settings.mails or not (self._address.can_work or is_trial(self._settings)):
+        if not self._settings.can_send_email or not (
+            self._url_monitor.is_public or is_trial_setup(self._settings)
+        ):
             return CheckResult("test e-mail", "was not sent", "Set the mail server and the address first.")
-        can_create = self._settings.start != WhoStarts.NOBODY
+        can_create = self._settings.start != GroupCreationPolicy.NOBODY
         body = Text("E-mail from Convenor reaches you. Now press the button, best on a phone without Wi-Fi.")
         email = OutgoingEmail(
             to=to,
             subject="Convenor is ready to try",
-            said=(Paragraph(body),),
-            reader=UserLocale(),
+            blocks=(Paragraph(body),),
+            locale=UserLocale(),
             label=Text("Start a group") if can_create else Text("Open Convenor"),
-            link=first_link(self._links) if can_create else self._links.url,
+            link=make_first_group_url(self._links) if can_create else self._links.url,
         )
         try:
             await self.gateway.send(email, generate_key())
@@ -98,25 +104,27 @@ class EmailPlatform(Generic[T]):
             )
         return CheckResult("test e-mail", f"went to {to}: press its button. Look into the spam folder, too")
 
-    async def _mails_itself(self) -> CheckResult:
+    async def _check_round_trip(self) -> CheckResult:
         """Check that an email sent to Convenor's own address arrives in the IMAP mailbox."""
-        url, own_address, message_key = self._settings.imap_url, self.gateway.address, generate_key()
+        url, own_address, message_key = self._settings.imap_url, self.gateway.sender_address, generate_key()
         assert url is not None, "reading replies requires an IMAP URL"
         body = Paragraph(Text("With this e-mail, “convenor check” looks if answers arrive."))
         email = OutgoingEmail(
             to=own_address,
             subject="convenor check",
-            said=(body,),
-            reader=UserLocale(),
+            blocks=(body,),
+            locale=UserLocale(),
             label=Text("Open my inbox"),
-            link=self._links.way_in(),
+            link=self._links.make_sign_in_url(),
         )
         started_at, remedy = monotonic(), "Set CONVENOR_IMAP_URL to the mailbox of CONVENOR_MAIL_FROM."
-        expected_errors: tuple[type[Exception], ...] = (*faults(), GatewayError)
+        expected_errors: tuple[type[Exception], ...] = (*list_imap_errors(), GatewayError)
         try:
             await self.gateway.send(email, message_key)
             message_id = f"<{message_key}@{own_address.rpartition('@')[2]}>"
-            if await asyncio.to_thread(awaited, url.get_secret_value(), message_id, ROUND_TRIP_SECONDS):
+            if await asyncio.to_thread(
+                wait_for_email, url.get_secret_value(), message_id, ROUND_TRIP_SECONDS
+            ):
                 seconds = round(monotonic() - started_at)
                 return CheckResult("answers", f"an e-mail came back after {seconds} seconds: they are read")
             return CheckResult("answers", f"no e-mail came back within {ROUND_TRIP_SECONDS} seconds", remedy)
@@ -129,17 +137,17 @@ class EmailPlatform(Generic[T]):
         if self.mailbox is None:
             await asyncio.Event().wait()
             return
-        services.report("mailbox", self._reads)
-        parser = MailReader(self.gateway.address)
+        services.add_readiness_check("mailbox", self._get_mailbox_error)
+        parser = SandboxedEmailParser(self.gateway.sender_address)
         try:
-            await self.mailbox.run(Replies(services, parser).take)
+            await self.mailbox.run(EmailReplyHandler(services, parser).handle_email)
         finally:
             await parser.aclose()
 
-    def set_aside(self) -> int:
+    def count_unreadable_emails(self) -> int:
         """Count the emails that were flagged as unreadable since start-up."""
-        return self.mailbox.set_aside if self.mailbox else 0
+        return self.mailbox.flagged_count if self.mailbox else 0
 
-    async def _reads(self) -> str:
+    async def _get_mailbox_error(self) -> str:
         """Return the reason why the mailbox cannot be read, or "" if it can."""
-        return self.mailbox.trouble if self.mailbox else ""
+        return self.mailbox.error if self.mailbox else ""

@@ -7,16 +7,18 @@ from typing import Any
 
 from slack_bolt.context.async_context import AsyncBoltContext
 
-from adapters.slack.interaction import Payload, get_section
-from adapters.slack.modals import Origin
-from adapters.slack.workspaces import Installation, Workspaces
+from adapters.slack.interaction import Payload, get_object
+from adapters.slack.modals import ModalOrigin
+from adapters.slack.workspaces import Installation, WorkspaceRegistry
 from bot.addresses import ChannelRef
 
 
 class Authorizer:
     """The lookup of the installation for an incoming request, which needs no Slack API call."""
 
-    def __init__(self, workspaces: Workspaces, take_in: Callable[[str, str], Awaitable[None]]) -> None:
+    def __init__(
+        self, workspaces: WorkspaceRegistry, merge_workspace: Callable[[str, str], Awaitable[None]]
+    ) -> None:
         """Create the authorizer.
 
         Args:
@@ -25,9 +27,9 @@ class Authorizer:
                 under an org-wide installation.
         """
         self._workspaces = workspaces
-        self._take_in = take_in
+        self._merge_workspace = merge_workspace
 
-    async def installation(self, context: AsyncBoltContext, body: dict[str, Any]) -> Installation | None:
+    async def find_installation(self, context: AsyncBoltContext, body: dict[str, Any]) -> Installation | None:
         """Return the installation that a request belongs to, or None if the app is not installed there.
 
         The sender may be from another workspace. A click therefore belongs to the workspace of the message,
@@ -37,33 +39,33 @@ class Authorizer:
         Raises:
             UnavailableError: Installations cannot be looked up at the moment.
         """
-        find = self._workspaces.installed
+        find = self._workspaces.find_installation
         team, enterprise_id = str(context.team_id or ""), str(context.enterprise_id or "")
-        if enterprise_id and await self._workspaces.home(team, enterprise_id) == enterprise_id:
-            await self._take_in(team, enterprise_id)
-            _belongs(body, enterprise_id)
+        if enterprise_id and await self._workspaces.resolve_team_id(team, enterprise_id) == enterprise_id:
+            await self._merge_workspace(team, enterprise_id)
+            _set_sender_team(body, enterprise_id)
             team = enterprise_id
-        message = get_section(body, "message")
+        message = get_object(body, "message")
         if message_team := str(message.get("team") or ""):
             return await find(message_team) or await find(str(message.get("user") or ""))
-        return await find(_opened_in(get_section(body, "view")) or team or enterprise_id)
+        return await find(_get_modal_team(get_object(body, "view")) or team or enterprise_id)
 
 
-def _belongs(body: dict[str, Any], organisation: str) -> None:
+def _set_sender_team(body: dict[str, Any], enterprise_id: str) -> None:
     """Attribute the sender to the organisation instead of one of its workspaces."""
     user, event = body.get("user"), body.get("event")
     if isinstance(user, dict):
-        user["team_id"] = organisation
+        user["team_id"] = enterprise_id
     if isinstance(event, dict) and (event.get("user_team") or event.get("team")) == body.get("team_id"):
-        event["user_team"] = organisation
+        event["user_team"] = enterprise_id
 
 
-def _opened_in(view: Payload) -> str:
+def _get_modal_team(view: Payload) -> str:
     """Return the id of the workspace in which a modal was opened, or "" if it is unknown."""
     if not view:
         return ""
     try:
-        channel = ChannelRef.parse(Origin.unpacked(str(view.get("private_metadata") or "")).channel)
+        channel = ChannelRef.parse(ModalOrigin.from_metadata(str(view.get("private_metadata") or "")).channel)
     except ValueError:
         return ""
-    return "" if channel.is_private else channel.space
+    return "" if channel.is_private else channel.workspace

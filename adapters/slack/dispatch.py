@@ -1,77 +1,62 @@
 """Translating Slack interactions into engine requests, and delivering the responses."""
 
 from __future__ import annotations
+
 import asyncio
 import re
-from collections.abc import Coroutine
-from collections.abc import Mapping
-from collections.abc import Sequence
+from collections.abc import Coroutine, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
-from adapters.slack.directory import Directory
-from adapters.slack.interaction import Interaction
-from adapters.slack.interaction import Payload
-from adapters.slack.interaction import get_section
-from adapters.slack.interaction import normalize_text
-from adapters.slack.markup import PLATFORM
-from adapters.slack.markup import unescaped
-from adapters.slack.markup import unformatted
-from adapters.slack.markup import unlinked
-from adapters.slack.member_sync import PRIVATE_CHANNELS
-from adapters.slack.modals import Origin
-from adapters.slack.modals import answer_view
-from adapters.slack.modals import asks_more
-from adapters.slack.modals import errors
-from adapters.slack.modals import form_view
-from adapters.slack.modals import missing
-from adapters.slack.modals import values_of
-from adapters.slack.modals import working_view
-from adapters.slack.pagination import one_page
-from adapters.slack.rendering import LEADS
-from adapters.slack.rendering import PICK
-from adapters.slack.rendering import Json
-from adapters.slack.rendering import Rendered
-from adapters.slack.rendering import render
-from adapters.slack.responses import Responder
-from adapters.slack.responses import origin_of
-from adapters.slack.user_groups import UserGroups
-from adapters.slack.user_groups import marked
+
+from adapters.slack.directory import UserDirectory
+from adapters.slack.interaction import Payload, SlackInteraction, get_object, normalize_text
+from adapters.slack.markup import PLATFORM, strip_formatting, unescape_entities, unwrap_links
+from adapters.slack.member_sync import PRIVATE_CHANNELS_SCOPE
+from adapters.slack.modals import (
+    ModalOrigin,
+    format_input_errors,
+    list_missing_fields,
+    needs_buttons,
+    parse_view_state,
+    render_form_modal,
+    render_progress_modal,
+    render_reply_modal,
+)
+from adapters.slack.pagination import paginate_reply
+from adapters.slack.rendering import (
+    LINK_ACTION_PREFIX,
+    SELECT_ACTION_PREFIX,
+    Json,
+    RenderedMessage,
+    render_message,
+)
+from adapters.slack.responses import Responder, make_modal_origin
+from adapters.slack.user_groups import UserGroupResolver, replace_group_mentions
 from bot.blocks import Paragraph
-from bot.engine.adapter_support import list_user_groups
-from bot.engine.adapter_support import save_paged_request
+from bot.engine.adapter_support import list_user_groups, save_paged_request
 from bot.engine.dispatcher import Engine
-from bot.errors import ErrorCode
-from bot.errors import FieldError
-from bot.framework.pagination import wanted_page
-from bot.framework.payloads import decode_payload
-from bot.framework.payloads import decode_selection
+from bot.errors import ErrorCode, FieldError
+from bot.framework.pagination import get_requested_page
+from bot.framework.payloads import decode_payload, decode_selection
 from bot.frozen import frozen
-from bot.i18n import Code
-from bot.i18n import Text
-from bot.i18n import verbatim
+from bot.i18n import Code, Text, verbatim_text
 from bot.i18n.catalog import negotiate_language
-from bot.models.interactions import Form
-from bot.models.interactions import PlatformInfo
-from bot.models.interactions import Reply
-from bot.models.interactions import Request
-from bot.models.interactions import RequestSource
-from bot.models.interactions import Response
-from bot.models.interactions import UserLocale
+from bot.models.interactions import Form, PlatformInfo, Reply, Request, RequestSource, Response, UserLocale
 from bot.rendering.plain_text import render_plain_text
 
-_OLD = Text("This button is too old. To see what waits for you: {me}", me=Code("/wg"))
-_UNPICKED = Text("Nothing is picked now, and nothing was changed.")
+_STALE_BUTTON = Text("This button is too old. To see what waits for you: {me}", me=Code("/wg"))
+_SELECTION_CLEARED = Text("Nothing is picked now, and nothing was changed.")
 
 
 @frozen
-class Submitted:
+class SubmissionResult:
     """The response to a view submission. The modal closes unless there is a new view or an error."""
 
     view: Json | None = None
     """The view that replaces the modal's content."""
-    after: Coroutine[Any, Any, None] | None = None
+    follow_up: Coroutine[Any, Any, None] | None = None
     """Work to run in the background, without delaying the acknowledgement."""
-    wrong: Mapping[str, str] | None = None
+    errors: Mapping[str, str] | None = None
     """Error messages to show below the inputs, by block id."""
 
 
@@ -79,156 +64,193 @@ class InteractionDispatcher:
     """The handler that runs each Slack interaction as an engine request and shows the response."""
 
     def __init__(
-        self, engine: Engine[Any], names: Directory, answers: Responder, user_groups: UserGroups
+        self,
+        engine: Engine[Any],
+        directory: UserDirectory,
+        responder: Responder,
+        user_groups: UserGroupResolver,
     ) -> None:
         self._engine = engine
         self._user_groups = user_groups
-        self._names = names
-        self._answers = answers
+        self._directory = directory
+        self._responder = responder
 
     # Slash commands and mentions
 
-    async def command(self, interaction: Interaction, body: Payload) -> None:
+    async def handle_slash_command(self, interaction: SlackInteraction, body: Payload) -> None:
         """Run a slash command, such as `/wg poll open …`, and show the response."""
         text = normalize_text(body.get("text"))
-        await self._line(interaction, f"{body.get('command')} {text}", RequestSource.SLASH)
+        await self._run_command_line(interaction, f"{body.get('command')} {text}", RequestSource.SLASH)
 
-    async def mention(self, interaction: Interaction, body: Payload, bot: str) -> None:
+    async def handle_app_mention(
+        self, interaction: SlackInteraction, body: Payload, bot_user_id: str
+    ) -> None:
         """Run the command in a message that mentions the app, such as `@convenor help`.
 
         Unlike slash commands, mentions also work in threads.
         """
-        text = unformatted(normalize_text(get_section(body, "event").get("text")))
-        line = re.sub(rf"<@{re.escape(bot)}(\|[^<>]*)?>", "", text, count=1)
-        await self._line(interaction, line.strip() or "/wg", RequestSource.LINE)
+        text = strip_formatting(normalize_text(get_object(body, "event").get("text")))
+        line = re.sub(rf"<@{re.escape(bot_user_id)}(\|[^<>]*)?>", "", text, count=1)
+        await self._run_command_line(interaction, line.strip() or "/wg", RequestSource.LINE)
 
-    async def _line(self, interaction: Interaction, raw: str, door: RequestSource) -> None:
-        groups = marked(await self._user_groups.with_names(interaction.team, interaction.workspace, raw))
-        resolved = await self._names.read(interaction.team, unlinked(groups.text), groups.ids)
-        line = unescaped(resolved.text).strip()
-        info = resolved.add_to(await self._known(interaction))
-        request = self._request(interaction, door, line=line, platform_info=info)
-        await self._do(interaction, await self._with_user_groups(interaction, request, groups.ids))
+    async def _run_command_line(self, interaction: SlackInteraction, raw: str, source: RequestSource) -> None:
+        groups = replace_group_mentions(
+            await self._user_groups.add_missing_handles(interaction.team, interaction.workspace, raw)
+        )
+        resolved = await self._directory.resolve_mentions(
+            interaction.team, unwrap_links(groups.text), groups.ids
+        )
+        line = unescape_entities(resolved.text).strip()
+        info = resolved.add_mentions_to(await self._fetch_platform_info(interaction))
+        request = self._make_request(interaction, source, line=line, platform_info=info)
+        await self._execute_and_show(
+            interaction, await self._add_user_groups(interaction, request, groups.ids)
+        )
 
     # Block actions, shortcuts and the Home tab
 
-    async def press(self, interaction: Interaction, action: Payload) -> None:
+    async def handle_block_action(self, interaction: SlackInteraction, action: Payload) -> None:
         """Run the command behind a clicked button or a selected menu option. Link buttons are ignored."""
-        if str(action.get("action_id") or "").startswith(LEADS):
+        if str(action.get("action_id") or "").startswith(LINK_ACTION_PREFIX):
             return
-        info = await self._known(interaction)
+        info = await self._fetch_platform_info(interaction)
         if action.get("type") != "button" and action.get("selected_option") is None:
             # Selecting the current option again clears the selection.
-            await self._answers.tell(interaction, (Paragraph(_UNPICKED),), _reader(info))
+            await self._responder.send_reply(
+                interaction, (Paragraph(_SELECTION_CLEARED),), _negotiate_locale(info)
+            )
             return
         try:
-            path, arguments = _pressed(action)
+            path, arguments = _decode_action(action)
         except ValueError:
-            await self._answers.tell(interaction, (Paragraph(_OLD),), _reader(info))
+            await self._responder.send_reply(
+                interaction, (Paragraph(_STALE_BUTTON),), _negotiate_locale(info)
+            )
             return
-        await self._do(
+        await self._execute_and_show(
             interaction,
-            self._request(interaction, RequestSource.PRESS, path=path, arguments=arguments, platform_info=info),
+            self._make_request(
+                interaction, RequestSource.CLICK, path=path, arguments=arguments, platform_info=info
+            ),
         )
-        if interaction.home:
-            await self.home(interaction)
+        if interaction.from_home_tab:
+            await self.refresh_home_tab(interaction)
 
-    async def shortcut(self, interaction: Interaction, path: str, param: str, text: str) -> None:
+    async def handle_shortcut(self, interaction: SlackInteraction, path: str, param: str, text: str) -> None:
         """Open the form of the command at `path`.
 
         For a message shortcut, the message's `text` is filled into the parameter `param`.
         """
-        info = await self._known(interaction)
+        info = await self._fetch_platform_info(interaction)
         arguments: dict[str, str] = {}
         if param:
-            labeled = await self._user_groups.with_names(
+            labeled = await self._user_groups.add_missing_handles(
                 interaction.team, interaction.workspace, normalize_text(text)
             )
-            groups = marked(labeled)
-            resolved = await self._names.read(interaction.team, unlinked(groups.text))
-            arguments = {param: unescaped(resolved.text).strip()}
-            permalink = await self._answers.permalink(interaction)
-            info = replace(resolved.add_to(info), permalink=permalink)
-        response = await self._engine.form(
-            self._request(interaction, RequestSource.SHORTCUT, path=path, arguments=arguments, platform_info=info)
+            groups = replace_group_mentions(labeled)
+            resolved = await self._directory.resolve_mentions(interaction.team, unwrap_links(groups.text))
+            arguments = {param: unescape_entities(resolved.text).strip()}
+            permalink = await self._responder.fetch_permalink(interaction)
+            info = replace(resolved.add_mentions_to(info), permalink=permalink)
+        response = await self._engine.open_form(
+            self._make_request(
+                interaction, RequestSource.SHORTCUT, path=path, arguments=arguments, platform_info=info
+            )
         )
-        await self._show(interaction, response)
+        await self._show_response(interaction, response)
 
-    async def home(self, interaction: Interaction) -> None:
+    async def refresh_home_tab(self, interaction: SlackInteraction) -> None:
         """Publish the user's inbox on their Home tab."""
-        info = await self._known(interaction)
-        request = self._request(
-            replace(interaction, channel="", home=True), RequestSource.PRESS, path="me", platform_info=info
+        info = await self._fetch_platform_info(interaction)
+        request = self._make_request(
+            replace(interaction, channel="", from_home_tab=True),
+            RequestSource.CLICK,
+            path="me",
+            platform_info=info,
         )
-        _, rendered = await self._handled(replace(request, id=f"{request.id} home"))
+        _, rendered = await self._execute(replace(request, id=f"{request.id} home"))
         if rendered is not None:
-            await self._answers.home(interaction, rendered)
+            await self._responder.publish_home_tab(interaction, rendered)
 
     # View submissions
 
-    async def submission(
-        self, interaction: Interaction, origin: Origin, state: Mapping[str, Any]
-    ) -> Submitted:
+    async def handle_view_submission(
+        self, interaction: SlackInteraction, origin: ModalOrigin, state: Mapping[str, Any]
+    ) -> SubmissionResult:
         """Run the command of a submitted modal, and return how Slack should update the modal.
 
         If the engine is too slow for Slack's deadline, the result is a progress view, and its follow-up
         shows the response later.
         """
-        arguments = values_of(state)
-        task = asyncio.create_task(self._send_in(interaction, origin, arguments))
-        done, _ = await asyncio.wait({task}, timeout=self._answers.patience)
+        arguments = parse_view_state(state)
+        task = asyncio.create_task(self._submit_form(interaction, origin, arguments))
+        done, _ = await asyncio.wait({task}, timeout=self._responder.ack_timeout_seconds)
         if not done:
-            view = working_view(self.reader(interaction), replace(origin, draft=""))
-            return Submitted(view, self._later(interaction, task))
+            view = render_progress_modal(self.guess_locale(interaction), replace(origin, draft=""))
+            return SubmissionResult(view, self._show_late_response(interaction, task))
         response = task.result()
         names = list(arguments)
         match response:
-            case Reply() if response.accepted or response.why is ErrorCode.INCOMPLETE:
-                if interaction.home:  # The Home tab has no channel, so the modal shows the reply.
-                    return Submitted(self._view(interaction, response), self.home(interaction))
+            case Reply() if response.accepted or response.error_code is ErrorCode.INCOMPLETE:
+                if interaction.from_home_tab:  # The Home tab has no channel, so the modal shows the reply.
+                    return SubmissionResult(
+                        self._render_view(interaction, response), self.refresh_home_tab(interaction)
+                    )
                 # The modal closes, and the reply goes to the channel where it was opened.
-                return Submitted(after=self._show(replace(interaction, view="", trigger=""), response))
+                return SubmissionResult(
+                    follow_up=self._show_response(replace(interaction, view_id="", trigger_id=""), response)
+                )
             case Reply():
-                if names and not asks_more(response.faults, names):
-                    return Submitted(wrong=errors(_faults(response), names, response.reader))
+                if names and not needs_buttons(response.field_errors, names):
+                    return SubmissionResult(
+                        errors=format_input_errors(_list_field_errors(response), names, response.locale)
+                    )
             case Form():
-                field_errors = missing(response, arguments)
+                field_errors = list_missing_fields(response, arguments)
                 if field_errors and {error.field for error in field_errors} <= set(names):
-                    return Submitted(wrong=errors(field_errors, names, response.reader))
-        return Submitted(self._view(interaction, response))
+                    return SubmissionResult(errors=format_input_errors(field_errors, names, response.locale))
+        return SubmissionResult(self._render_view(interaction, response))
 
-    async def _send_in(self, interaction: Interaction, origin: Origin, given: Mapping[str, str]) -> Response:
-        texts = marked("\0".join(given.values()))
-        resolved = await self._names.read(interaction.team, unlinked(texts.text), texts.ids)
+    async def _submit_form(
+        self, interaction: SlackInteraction, origin: ModalOrigin, arguments: Mapping[str, str]
+    ) -> Response:
+        texts = replace_group_mentions("\0".join(arguments.values()))
+        resolved = await self._directory.resolve_mentions(
+            interaction.team, unwrap_links(texts.text), texts.ids
+        )
         values = resolved.text.split("\0")
         # A mismatch means that the input contains NUL, which the engine rejects.
-        if len(values) == len(given):
-            given = dict(zip(given, values, strict=True))
-        info = resolved.add_to(await self._known(interaction))
-        request = self._request(interaction, RequestSource.FORM, path=origin.path, arguments=given, platform_info=info)
-        request = await self._with_user_groups(interaction, request, texts.ids)
-        response, _ = await self._handled(replace(request, draft=origin.draft))
+        if len(values) == len(arguments):
+            arguments = dict(zip(arguments, values, strict=True))
+        info = resolved.add_mentions_to(await self._fetch_platform_info(interaction))
+        request = self._make_request(
+            interaction, RequestSource.FORM, path=origin.path, arguments=arguments, platform_info=info
+        )
+        request = await self._add_user_groups(interaction, request, texts.ids)
+        response, _ = await self._execute(replace(request, draft=origin.draft))
         return response
 
-    async def _later(self, interaction: Interaction, work: asyncio.Task[Response]) -> None:
+    async def _show_late_response(self, interaction: SlackInteraction, task: asyncio.Task[Response]) -> None:
         """Replace the progress view by the response, or send a message if the modal has been closed."""
-        response = await work
-        if not await self._answers.update(interaction, self._view(interaction, response)):
-            await self._show(replace(interaction, view="", trigger=""), response)
+        response = await task
+        if not await self._responder.update_modal(interaction, self._render_view(interaction, response)):
+            await self._show_response(replace(interaction, view_id="", trigger_id=""), response)
 
-    def _view(self, interaction: Interaction, answer: Response) -> Json:
-        if isinstance(answer, Form):
-            return form_view(answer, origin_of(interaction, answer))
-        return answer_view(answer.blocks, answer.reader, origin_of(interaction), answer.window)
+    def _render_view(self, interaction: SlackInteraction, response: Response) -> Json:
+        if isinstance(response, Form):
+            return render_form_modal(response, make_modal_origin(interaction, response))
+        return render_reply_modal(
+            response.blocks, response.locale, make_modal_origin(interaction), response.modal_title
+        )
 
     # Shared steps
 
-    async def _do(self, interaction: Interaction, request: Request) -> None:
-        response, rendered = await self._handled(request)
-        interaction.stored.set()
-        await self._show(interaction, response, rendered)
+    async def _execute_and_show(self, interaction: SlackInteraction, request: Request) -> None:
+        response, rendered = await self._execute(request)
+        interaction.committed.set()
+        await self._show_response(interaction, response, rendered)
 
-    async def _handled(self, request: Request) -> tuple[Response, Rendered | None]:
+    async def _execute(self, request: Request) -> tuple[Response, RenderedMessage | None]:
         """Execute a request, and return the response with its rendered message (None for a form).
 
         A reply that is too long for one message is reduced to the requested page.
@@ -236,34 +258,40 @@ class InteractionDispatcher:
         response = await self._engine.handle(request)
         if isinstance(response, Form):
             return response, None
-        rendered = render(response.blocks, response.reader)
-        if rendered.whole or not (draft := await save_paged_request(self._engine, request)):
+        rendered = render_message(response.blocks, response.locale)
+        if rendered.is_complete or not (draft := await save_paged_request(self._engine, request)):
             return response, rendered
-        page = one_page(response.blocks, response.reader, draft, wanted_page(request))
-        return replace(response, blocks=page), render(page, response.reader)
+        page = paginate_reply(response.blocks, response.locale, draft, get_requested_page(request))
+        return replace(response, blocks=page), render_message(page, response.locale)
 
-    async def _show(
-        self, interaction: Interaction, answer: Response, rendered: Rendered | None = None
+    async def _show_response(
+        self, interaction: SlackInteraction, response: Response, rendered: RenderedMessage | None = None
     ) -> None:
-        match answer:
+        match response:
             case Reply():
-                await self._answers.tell(interaction, answer.blocks, answer.reader, rendered, answer.window)
+                await self._responder.send_reply(
+                    interaction, response.blocks, response.locale, rendered, response.modal_title
+                )
             case Form():
-                form = await self._user_groups.offered(interaction.team, interaction.workspace, answer)
-                await self._answers.ask(interaction, form)
+                form = await self._user_groups.add_group_choices(
+                    interaction.team, interaction.workspace, response
+                )
+                await self._responder.open_form(interaction, form)
 
-    def reader(self, interaction: Interaction) -> UserLocale:
+    def guess_locale(self, interaction: SlackInteraction) -> UserLocale:
         """Return the user's locale from the profile cache, without calling Slack or the engine."""
-        return _reader(PlatformInfo(locale=self._names.at_hand(interaction.team, interaction.user).locale))
-
-    async def take_in(self, workspace: str, organisation: str) -> None:
-        """Move a workspace's stored data to the organisation that installed the app, keeping its groups."""
-        await self._engine.store.write(
-            lambda tx: tx.migrate_workspace(PLATFORM, workspace, organisation), long=True
+        return _negotiate_locale(
+            PlatformInfo(locale=self._directory.get_cached_profile(interaction.team, interaction.user).locale)
         )
 
-    async def _with_user_groups(
-        self, interaction: Interaction, request: Request, ids: Mapping[str, str]
+    async def merge_workspace(self, workspace: str, enterprise_id: str) -> None:
+        """Move a workspace's stored data to the organisation that installed the app, keeping its groups."""
+        await self._engine.store.write(
+            lambda tx: tx.migrate_workspace(PLATFORM, workspace, enterprise_id), long=True
+        )
+
+    async def _add_user_groups(
+        self, interaction: SlackInteraction, request: Request, ids: Mapping[str, str]
     ) -> Request:
         """Add the members of user groups to the request, if its command accepts any.
 
@@ -272,49 +300,50 @@ class InteractionDispatcher:
         names = await list_user_groups(self._engine, request)
         if not names:
             return request
-        return await self._user_groups.read(request, names, ids, interaction.workspace)
+        return await self._user_groups.resolve_user_groups(request, names, ids, interaction.workspace)
 
-    async def _known(self, interaction: Interaction) -> PlatformInfo:
-        profile = await self._names.of(interaction.team, interaction.user)
+    async def _fetch_platform_info(self, interaction: SlackInteraction) -> PlatformInfo:
+        profile = await self._directory.fetch_profile(interaction.team, interaction.user)
         # Only public channels have a name.
         can_see_members = (
-            interaction.channel_name or await self._names.may(interaction.team, PRIVATE_CHANNELS) is not False
+            interaction.channel_name
+            or await self._directory.has_scope(interaction.team, PRIVATE_CHANNELS_SCOPE) is not False
         )
         return replace(
-            profile.facts(),
-            name=profile.name or interaction.name,
-            administrator=profile.administrator,
-            channel=interaction.channel_name,
-            needs_to_see="" if can_see_members else PRIVATE_CHANNELS,
-            may_pin=await self._names.may(interaction.team, "pins:write") is not False,
-            picks_from=interaction.team,
-            picks_roles=True,
+            profile.to_platform_info(),
+            name=profile.name or interaction.user_name,
+            is_admin=profile.is_admin,
+            channel_name=interaction.channel_name,
+            missing_view_permission="" if can_see_members else PRIVATE_CHANNELS_SCOPE,
+            can_pin=await self._directory.has_scope(interaction.team, "pins:write") is not False,
+            channel_picker_workspace=interaction.team,
+            has_role_picker=True,
         )
 
-    def _request(
+    def _make_request(
         self,
-        interaction: Interaction,
-        door: RequestSource,
+        interaction: SlackInteraction,
+        source: RequestSource,
         *,
-        known: PlatformInfo,
+        info: PlatformInfo,
         line: str = "",
         path: str = "",
-        given: Mapping[str, str] | None = None,
+        arguments: Mapping[str, str] | None = None,
     ) -> Request:
         return Request(
             id=interaction.id,
             actor=interaction.account,
-            channel=interaction.where,
-            source=door,
-            card=interaction.card,
+            channel=interaction.channel_ref,
+            source=source,
+            card=interaction.message_ref,
             line=line,
             path=path,
-            given=given or {},
-            known=known,
+            arguments=arguments or {},
+            platform_info=info,
         )
 
 
-def _pressed(action: Payload) -> tuple[str, dict[str, str]]:
+def _decode_action(action: Payload) -> tuple[str, dict[str, str]]:
     """Return the command path and arguments of a block action.
 
     Raises:
@@ -323,19 +352,19 @@ def _pressed(action: Payload) -> tuple[str, dict[str, str]]:
     if action.get("type") == "button":
         return decode_payload(str(action.get("value") or ""))
     prefix, _, rest = str(action.get("action_id") or "").partition(":")
-    selected = get_section(action, "selected_option").get("value")
-    if prefix != PICK or not isinstance(selected, str):
+    selected = get_object(action, "selected_option").get("value")
+    if prefix != SELECT_ACTION_PREFIX or not isinstance(selected, str):
         raise ValueError("not a Convenor select menu")
     return decode_selection(rest.partition(":")[2], normalize_text(selected))
 
 
-def _reader(known: PlatformInfo) -> UserLocale:
+def _negotiate_locale(info: PlatformInfo) -> UserLocale:
     """Return the locale for replies that are sent without the engine."""
-    return UserLocale(negotiate_language(known.locale) if known.locale else "en")
+    return UserLocale(negotiate_language(info.locale) if info.locale else "en")
 
 
-def _faults(reply: Reply) -> Sequence[FieldError]:
-    if reply.faults:
-        return reply.faults
-    text = render_plain_text(reply.blocks, reply.reader, buttons=False)
-    return (FieldError("", verbatim(text)),)
+def _list_field_errors(reply: Reply) -> Sequence[FieldError]:
+    if reply.field_errors:
+        return reply.field_errors
+    text = render_plain_text(reply.blocks, reply.locale, buttons=False)
+    return (FieldError("", verbatim_text(text)),)

@@ -9,9 +9,9 @@ from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
 
 API_ERRORS = (SlackClientError, ClientError, TimeoutError)
 """The exceptions that a failed Web API call can raise."""
-SHUT_OUT = frozenset(("not_in_channel", "channel_not_found"))
+NOT_IN_CHANNEL_CODES = frozenset(("not_in_channel", "channel_not_found"))
 """Errors that mean the bot must be invited first. Slack reports private channels as not found."""
-GONE = frozenset(
+PERMANENT_CODES = frozenset(
     (
         "is_archived",
         "message_not_found",
@@ -41,7 +41,7 @@ GONE = frozenset(
     )
 )
 """Errors for which retrying does not help."""
-DENIED = frozenset(
+AUTH_CODES = frozenset(
     (
         "invalid_auth",
         "not_authed",
@@ -57,11 +57,13 @@ DENIED = frozenset(
     )
 )
 """Errors caused by the token, which an operator can fix."""
-UNSURE = frozenset(("internal_error", "fatal_error", "service_unavailable", "request_timeout"))
+SERVER_ERROR_CODES = frozenset(("internal_error", "fatal_error", "service_unavailable", "request_timeout"))
 """Errors after which the call may still have taken effect, fully or in part."""
-TOO_LATE = frozenset(("expired_trigger_id", "trigger_expired", "exchanged_trigger_id", "trigger_exchanged"))
+EXPIRED_TRIGGER_CODES = frozenset(
+    ("expired_trigger_id", "trigger_expired", "exchanged_trigger_id", "trigger_exchanged")
+)
 """Errors for a trigger id that is used twice, or more than three seconds after the interaction."""
-CAUSED_BY_PEOPLE = TOO_LATE | frozenset(
+EXPECTED_CODES = EXPIRED_TRIGGER_CODES | frozenset(
     (
         "not_found",
         "hash_conflict",
@@ -78,67 +80,75 @@ CAUSED_BY_PEOPLE = TOO_LATE | frozenset(
     )
 )
 """Errors that occur in normal use. Any other code indicates a bug or a broken installation."""
-_HINDRANCES = {
+_DELIVERY_FAILURES = {
     "is_archived": DeliveryFailure.ARCHIVED,
     "restricted_action": DeliveryFailure.LOCKED,
     "restricted_action_read_only_channel": DeliveryFailure.LOCKED,
     "restricted_action_thread_only_channel": DeliveryFailure.LOCKED,
-    "msg_too_long": DeliveryFailure.UNFIT,
-    "msg_blocks_too_long": DeliveryFailure.UNFIT,
-    "invalid_blocks_format": DeliveryFailure.UNFIT,
-    "no_text": DeliveryFailure.UNFIT,
+    "msg_too_long": DeliveryFailure.INVALID_MESSAGE,
+    "msg_blocks_too_long": DeliveryFailure.INVALID_MESSAGE,
+    "invalid_blocks_format": DeliveryFailure.INVALID_MESSAGE,
+    "no_text": DeliveryFailure.INVALID_MESSAGE,
     "message_not_found": DeliveryFailure.DELETED,
-    "cannot_dm_bot": DeliveryFailure.CLOSED,
-    "messages_tab_disabled": DeliveryFailure.CLOSED,
-    "user_disabled": DeliveryFailure.CLOSED,
+    "cannot_dm_bot": DeliveryFailure.RECIPIENT_REFUSED,
+    "messages_tab_disabled": DeliveryFailure.RECIPIENT_REFUSED,
+    "user_disabled": DeliveryFailure.RECIPIENT_REFUSED,
 }
-_LIMITED = frozenset(("ratelimited", "rate_limited"))
+_RATE_LIMIT_CODES = frozenset(("ratelimited", "rate_limited"))
 """Slack uses both spellings."""
-UNFIT = "invalid_blocks"
-RETRY_AFTER = 30.0
+INVALID_BLOCKS_CODE = "invalid_blocks"
+DEFAULT_RETRY_AFTER_SECONDS = 30.0
 """The delay after a rate limit response that has no Retry-After header."""
 
 
-class Unfit(GatewayError):
+class InvalidBlocksError(GatewayError):
     """Slack's rejection of a block in a message (`invalid_blocks`)."""
 
 
-def get_error_code(fault: BaseException) -> str:
+def get_error_code(error: BaseException) -> str:
     """Return the error code in the Slack response attached to an exception, or "" if there is none."""
-    data = getattr(getattr(fault, "response", None), "data", None)
+    data = getattr(getattr(error, "response", None), "data", None)
     return str(data.get("error") or "") if isinstance(data, dict) else ""
 
 
-def retry_after(fault: BaseException) -> float | None:
+def find_retry_after(error: BaseException) -> float | None:
     """Return the seconds to wait after a rate limit error, or None for any other error."""
-    response = getattr(fault, "response", None)
-    if get_error_code(fault) not in _LIMITED and getattr(response, "status_code", 0) != 429:
+    response = getattr(error, "response", None)
+    if get_error_code(error) not in _RATE_LIMIT_CODES and getattr(response, "status_code", 0) != 429:
         return None
     headers = getattr(response, "headers", None) or {}
     seconds = {str(name).lower(): value for name, value in headers.items()}.get("retry-after", "")
-    return float(seconds) if str(seconds).isdecimal() else RETRY_AFTER
+    return float(seconds) if str(seconds).isdecimal() else DEFAULT_RETRY_AFTER_SECONDS
 
 
-def gateway_error(fault: BaseException) -> GatewayError:
+def to_gateway_error(error: BaseException) -> GatewayError:
     """Convert a failed API call to a `GatewayError` that tells the outbox whether and when to retry."""
-    if not isinstance(fault, SlackApiError):
+    if not isinstance(error, SlackApiError):
         outcome = (
-            DeliveryOutcome.NOT_SENT if isinstance(fault, ClientConnectorError) else DeliveryOutcome.UNKNOWN
+            DeliveryOutcome.NOT_SENT if isinstance(error, ClientConnectorError) else DeliveryOutcome.UNKNOWN
         )
-        return GatewayError(f"Slack could not be reached ({type(fault).__name__})", fate=outcome, away=True)
-    delay = retry_after(fault)
+        return GatewayError(
+            f"Slack could not be reached ({type(error).__name__})", outcome=outcome, is_outage=True
+        )
+    delay = find_retry_after(error)
     if delay is not None:
         return GatewayError("Slack asks to wait", retry_after=delay)
-    code = get_error_code(fault)
-    if code in SHUT_OUT:
+    code = get_error_code(error)
+    if code in NOT_IN_CHANNEL_CODES:
         message = "Convenor is not in this channel: somebody there types /invite @Convenor"
-        return GatewayError(message, permanent=True, hindrance=DeliveryFailure.SHUT_OUT)
-    if code in DENIED - GONE:
-        return GatewayError(f"Slack does not accept our token here ({code}); see: convenor check", away=True)
-    status = getattr(fault.response, "status_code", 0)
-    if code in UNSURE or not code or status >= 500:
-        return GatewayError(f"Slack had a fault ({code or status})", fate=DeliveryOutcome.UNKNOWN, away=True)
-    if code == UNFIT:
-        return Unfit(f"Slack refused it ({code})", permanent=True, hindrance=DeliveryFailure.UNFIT)
-    failure = _HINDRANCES.get(code)
-    return GatewayError(f"Slack refused it ({code})", permanent=code in GONE, hindrance=failure)
+        return GatewayError(message, permanent=True, failure=DeliveryFailure.NO_ACCESS)
+    if code in AUTH_CODES - PERMANENT_CODES:
+        return GatewayError(
+            f"Slack does not accept our token here ({code}); see: convenor check", is_outage=True
+        )
+    status = getattr(error.response, "status_code", 0)
+    if code in SERVER_ERROR_CODES or not code or status >= 500:
+        return GatewayError(
+            f"Slack had a fault ({code or status})", outcome=DeliveryOutcome.UNKNOWN, is_outage=True
+        )
+    if code == INVALID_BLOCKS_CODE:
+        return InvalidBlocksError(
+            f"Slack refused it ({code})", permanent=True, failure=DeliveryFailure.INVALID_MESSAGE
+        )
+    failure = _DELIVERY_FAILURES.get(code)
+    return GatewayError(f"Slack refused it ({code})", permanent=code in PERMANENT_CODES, failure=failure)

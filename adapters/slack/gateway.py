@@ -13,148 +13,154 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
-from adapters.common.pagination import MAX_PAGES, NOT_NEEDED, partly_posted
+from adapters.common.pagination import MAX_PAGES, UNUSED_PAGE_NOTICE, guard_partial_post
 from adapters.slack import limits
-from adapters.slack.errors import API_ERRORS, Unfit, gateway_error, retry_after
+from adapters.slack.errors import API_ERRORS, InvalidBlocksError, find_retry_after, to_gateway_error
 from adapters.slack.markup import PLATFORM
 from adapters.slack.page_ids import PageIds
-from adapters.slack.pagination import posted, ringing
-from adapters.slack.rate_limit import PAUSE, RateLimiter
-from adapters.slack.rendering import Rendered, render
-from adapters.slack.workspaces import NotInstalledError, Workspaces
-from bot.addresses import PRIVATE, ROLE, AccountRef, ChannelRef, MessageRef
+from adapters.slack.pagination import add_group_mentions, render_post_pages
+from adapters.slack.rate_limit import MESSAGE_INTERVAL_SECONDS, RateLimiter
+from adapters.slack.rendering import RenderedMessage, render_message
+from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
+from bot.addresses import PRIVATE_MARK, ROLE_MARK, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Breakdown, Paragraph
 from bot.errors import DeliveryFailure, GatewayError
 from bot.models.interactions import MessageContent
 from bot.ports import SearchUnsupportedError, UnavailableError
 
-PLAINLY: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
+NO_AUTO_PARSING: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
 """Arguments that stop Slack from turning text into links and mentions, as it would in edits."""
 
 
 class SlackGateway:
     """The gateway that delivers outbox messages through Slack's Web API."""
 
-    def __init__(self, workspaces: Workspaces, pace: RateLimiter) -> None:
+    def __init__(self, workspaces: WorkspaceRegistry, rate_limiter: RateLimiter) -> None:
         self._workspaces = workspaces
-        self._pace = pace
-        self._without_charts: set[str] = set()
+        self._rate_limiter = rate_limiter
+        self._teams_without_charts: set[str] = set()
         """Workspaces that have rejected a chart. Results are rendered as text there."""
 
-    def place(self, channel: ChannelRef) -> str:
+    def get_address_prefix(self, channel: ChannelRef) -> str:
         """Return the address of the channel's workspace. Each has its own token, so each can fail separately."""
-        return f"{PLATFORM}:{channel.space}/"
+        return f"{PLATFORM}:{channel.workspace}/"
 
-    async def reach(self, place: str) -> None:
+    async def probe(self, address_prefix: str) -> None:
         """Check with `auth.test` that a workspace is reachable, and raise `GatewayError` if it is not."""
-        channel = ChannelRef.parse(place)
-        with self._translated(channel, f"{channel.space} auth.test"):
-            await (await self._workspaces.client(channel.space)).auth_test()
+        channel = ChannelRef.parse(address_prefix)
+        with self._translate_errors(channel, f"{channel.workspace} auth.test"):
+            await (await self._workspaces.get_client(channel.workspace)).auth_test()
 
-    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+    async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Post a message, or set a user group's members if the address is a role.
 
         If Slack rejects a chart, the message is posted again with text in its place.
         """
         if channel.is_role:
-            return await self._give(channel, view.bearers)
+            return await self._set_user_group_members(channel, content.role_holders)
         try:
-            return await self._post(channel, view)
-        except Unfit:
-            if not self._has_chart(channel, view):
+            return await self._post_message(channel, content)
+        except InvalidBlocksError:
+            if not self._disable_charts(channel, content):
                 raise
-            return await self._post(channel, view)
+            return await self._post_message(channel, content)
 
-    def _has_chart(self, channel: ChannelRef, view: MessageContent) -> bool:
+    def _disable_charts(self, channel: ChannelRef, content: MessageContent) -> bool:
         """Disable charts in the workspace if one may have caused the rejection, and return whether it did."""
-        has_chart = any(isinstance(block, Breakdown) for block in view.blocks)
-        if not has_chart or channel.space in self._without_charts:
+        has_chart = any(isinstance(block, Breakdown) for block in content.blocks)
+        if not has_chart or channel.workspace in self._teams_without_charts:
             return False
-        self._without_charts.add(channel.space)
+        self._teams_without_charts.add(channel.workspace)
         return True
 
-    def _pages(self, channel: ChannelRef, view: MessageContent, most: int) -> list[Rendered]:
-        return posted(view, most, 0 if channel.space in self._without_charts else limits.CHARTS)
+    def _render_pages(
+        self, channel: ChannelRef, content: MessageContent, max_pages: int
+    ) -> list[RenderedMessage]:
+        return render_post_pages(
+            content, max_pages, 0 if channel.workspace in self._teams_without_charts else limits.MAX_CHARTS
+        )
 
-    async def _post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
-        self._must_be_free(str(channel.home))
-        with self._translated(channel, f"{channel.space} auth.test"):
-            await self._workspaces.learn_site(channel.space)
-        parent_ts = PageIds.parse(view.answers.message).first if view.answers and not channel.thread else ""
-        pages = self._pages(channel, view, 1 if parent_ts else MAX_PAGES)
-        if view.rings:
-            pages[0] = ringing(pages[0], view.rings)
+    async def _post_message(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
+        self._check_rate_limit(str(channel.without_thread))
+        with self._translate_errors(channel, f"{channel.workspace} auth.test"):
+            await self._workspaces.load_workspace_url(channel.workspace)
+        parent_ts = (
+            PageIds.parse(content.reply_to.message).first if content.reply_to and not channel.thread else ""
+        )
+        pages = self._render_pages(channel, content, 1 if parent_ts else MAX_PAGES)
+        if content.notified_role_ids:
+            pages[0] = add_group_mentions(pages[0], content.notified_role_ids)
         try:
-            conversation, first_ts = await self._send(channel, pages, 0, parent_ts)
+            conversation, first_ts = await self._post_page(channel, pages, 0, parent_ts)
         except GatewayError as error:
-            is_closed = error.permanent and error.hindrance not in (
-                DeliveryFailure.SHUT_OUT,
-                DeliveryFailure.UNFIT,
+            is_closed = error.permanent and error.failure not in (
+                DeliveryFailure.NO_ACCESS,
+                DeliveryFailure.INVALID_MESSAGE,
             )
             if not (is_closed and (parent_ts or channel.thread)):
                 raise
             # The thread was deleted or locked, so post in the channel instead.
-            await self._wait_briefly(str(channel.home))
-            return await self._post(channel.home, replace(view, answers=None))
+            await self._wait_for_rate_limit(str(channel.without_thread))
+            return await self._post_message(channel.without_thread, replace(content, reply_to=None))
         # Editing a direct message requires the id of its conversation.
-        ids = PageIds(conversation if channel.is_private else "", first_ts, single=bool(parent_ts))
-        with partly_posted():
-            ids = await self._post_rest(channel, ids, pages, view)
-        if view.is_pinned:
+        ids = PageIds(conversation if channel.is_private else "", first_ts, is_single=bool(parent_ts))
+        with guard_partial_post():
+            ids = await self._post_remaining_pages(channel, ids, pages, content)
+        if content.is_pinned:
             with suppress(*API_ERRORS):  # Pinning is optional, and a user can do it by hand.
-                client = await self._workspaces.client(channel.space)
+                client = await self._workspaces.get_client(channel.workspace)
                 await client.pins_add(channel=channel.channel, timestamp=first_ts)
         return MessageRef(channel, str(ids))
 
-    async def _give(self, role: ChannelRef, bearers: Sequence[AccountRef]) -> MessageRef:
+    async def _set_user_group_members(self, role: ChannelRef, accounts: Sequence[AccountRef]) -> MessageRef:
         """Replace the members of a user group. Slack forbids empty groups, so an empty list changes nothing."""
-        if bearers:
+        if accounts:
             try:
-                with self._translated(role, f"{role.space} usergroups.users.update"):
-                    client = await self._workspaces.client(role.space)
-                    users = ",".join(account.user for account in bearers)
+                with self._translate_errors(role, f"{role.workspace} usergroups.users.update"):
+                    client = await self._workspaces.get_client(role.workspace)
+                    users = ",".join(account.user for account in accounts)
                     await client.usergroups_users_update(
-                        usergroup=role.channel.removeprefix(ROLE), users=users
+                        usergroup=role.channel.removeprefix(ROLE_MARK), users=users
                     )
             except GatewayError as error:
                 if error.permanent:  # A workspace administrator can grant the permission.
-                    error.hindrance = DeliveryFailure.SHUT_OUT
+                    error.failure = DeliveryFailure.NO_ACCESS
                 raise
         return MessageRef(role, "")
 
-    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
+    async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Update a posted message and its continuation pages, or a user group's members.
 
         The returned reference includes any pages that were added.
         """
         if message.channel.is_role:
-            return await self._give(message.channel, view.bearers)
+            return await self._set_user_group_members(message.channel, content.role_holders)
         try:
-            return await self._edit(message, view)
-        except Unfit:
-            if not self._has_chart(message.channel, view):
+            return await self._edit_message(message, content)
+        except InvalidBlocksError:
+            if not self._disable_charts(message.channel, content):
                 raise
-            return await self._edit(message, view)
+            return await self._edit_message(message, content)
 
-    async def _edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
+    async def _edit_message(self, message: MessageRef, content: MessageContent) -> MessageRef:
         ids = PageIds.parse(message.message)
-        pages = self._pages(message.channel, view, 1 if ids.single else MAX_PAGES)
-        await self._update(message.channel, ids, ids.first, pages[0])
-        with partly_posted():
+        pages = self._render_pages(message.channel, content, 1 if ids.is_single else MAX_PAGES)
+        await self._update_page(message.channel, ids, ids.first, pages[0])
+        with guard_partial_post():
             try:
-                if view.doubted and len(pages) > 1 + len(ids.rest):
+                if content.may_be_duplicate and len(pages) > 1 + len(ids.rest):
                     raise SearchUnsupportedError  # An earlier attempt may have posted some of the new pages.
                 for page, ts in enumerate(ids.rest, 1):
-                    rendered = pages[page] if page < len(pages) else _emptied(view)
-                    await self._update(message.channel, ids, ts, rendered)
+                    rendered = pages[page] if page < len(pages) else _render_blank_page(content)
+                    await self._update_page(message.channel, ids, ts, rendered)
             except SearchUnsupportedError:
-                ids = await self._keep_one_message(message.channel, ids, view)
+                ids = await self._collapse_pages(message.channel, ids, content)
             except GatewayError as error:
                 if not error.permanent:
                     raise
-                ids = await self._keep_one_message(message.channel, ids, view)
+                ids = await self._collapse_pages(message.channel, ids, content)
             else:
-                ids = await self._post_rest(message.channel, ids, pages, view)
+                ids = await self._post_remaining_pages(message.channel, ids, pages, content)
         return MessageRef(message.channel, str(ids))
 
     async def delete(self, message: MessageRef) -> None:
@@ -164,95 +170,97 @@ class SlackGateway:
         ids, channel = PageIds.parse(message.message), message.channel
         for ts in (*ids.rest, ids.first):
             try:
-                with self._translated(channel, f"{channel.space} chat.delete"):
-                    client = await self._workspaces.client(channel.space)
-                    await client.chat_delete(channel=ids.place or channel.channel, ts=ts)
+                with self._translate_errors(channel, f"{channel.workspace} chat.delete"):
+                    client = await self._workspaces.get_client(channel.workspace)
+                    await client.chat_delete(channel=ids.conversation or channel.channel, ts=ts)
             except GatewayError as error:
                 if not error.permanent:
                     raise
 
-    async def _post_rest(
-        self, channel: ChannelRef, ids: PageIds, pages: Sequence[Rendered], view: MessageContent
+    async def _post_remaining_pages(
+        self, channel: ChannelRef, ids: PageIds, pages: Sequence[RenderedMessage], content: MessageContent
     ) -> PageIds:
         """Post the pages that do not exist yet in the message's thread."""
         try:
             for page in range(1 + len(ids.rest), len(pages)):
-                await self._wait_briefly(str(channel.home))
-                _, message_id = await self._send(channel, pages, page, ids.first)
+                await self._wait_for_rate_limit(str(channel.without_thread))
+                _, message_id = await self._post_page(channel, pages, page, ids.first)
                 ids = replace(ids, rest=(*ids.rest, message_id))
         except GatewayError as error:
             if not error.permanent:
                 raise
-            return await self._keep_one_message(channel, ids, view)
+            return await self._collapse_pages(channel, ids, content)
         return ids
 
-    async def _keep_one_message(self, channel: ChannelRef, ids: PageIds, view: MessageContent) -> PageIds:
+    async def _collapse_pages(self, channel: ChannelRef, ids: PageIds, content: MessageContent) -> PageIds:
         """Reduce a post permanently to one message, truncated if necessary, and blank its other pages."""
-        await self._update(channel, ids, ids.first, self._pages(channel, view, 1)[0])
+        await self._update_page(channel, ids, ids.first, self._render_pages(channel, content, 1)[0])
         for ts in ids.rest:
             try:
-                await self._update(channel, ids, ts, _emptied(view))
+                await self._update_page(channel, ids, ts, _render_blank_page(content))
             except GatewayError as error:
                 if not error.permanent:
                     raise
-        return replace(ids, rest=(), single=True)
+        return replace(ids, rest=(), is_single=True)
 
-    async def _send(
-        self, channel: ChannelRef, pages: Sequence[Rendered], page: int, first: str = ""
+    async def _post_page(
+        self, channel: ChannelRef, pages: Sequence[RenderedMessage], page: int, parent_ts: str = ""
     ) -> tuple[str, str]:
         """Post one page, in the thread of `parent_ts` if given. Return its conversation id and timestamp."""
         kwargs: dict[str, Any] = {
-            "channel": channel.channel.removeprefix(PRIVATE),
+            "channel": channel.channel.removeprefix(PRIVATE_MARK),
             "text": pages[page].text,
             "blocks": pages[page].blocks,
             "unfurl_links": False,
             "unfurl_media": False,
-            **PLAINLY,
+            **NO_AUTO_PARSING,
         }
-        if channel.thread or first:
-            kwargs["thread_ts"] = channel.thread or first
+        if channel.thread or parent_ts:
+            kwargs["thread_ts"] = channel.thread or parent_ts
             if page == 0:
                 # Otherwise only the thread's followers would see it. Slack cannot broadcast it later.
                 kwargs["reply_broadcast"] = True
-        self._pace.taken(str(channel.home))
-        with self._translated(channel, str(channel.home)):
-            client = await self._workspaces.client(channel.space)
+        self._rate_limiter.block(str(channel.without_thread))
+        with self._translate_errors(channel, str(channel.without_thread)):
+            client = await self._workspaces.get_client(channel.workspace)
             response = await client.chat_postMessage(**kwargs)
         return str(response.get("channel") or ""), str(response.get("ts") or "")
 
-    async def _update(self, channel: ChannelRef, ids: PageIds, message: str, shown: Rendered) -> None:
-        limit_key = f"{channel.space} chat.update"
+    async def _update_page(
+        self, channel: ChannelRef, ids: PageIds, ts: str, rendered: RenderedMessage
+    ) -> None:
+        limit_key = f"{channel.workspace} chat.update"
         try:
-            self._must_be_free(limit_key)
-            with self._translated(channel, limit_key):
-                client = await self._workspaces.client(channel.space)
+            self._check_rate_limit(limit_key)
+            with self._translate_errors(channel, limit_key):
+                client = await self._workspaces.get_client(channel.workspace)
                 await client.chat_update(
-                    channel=ids.place or channel.channel,
-                    ts=message,
-                    text=shown.text,
-                    blocks=shown.blocks,
-                    **PLAINLY,
+                    channel=ids.conversation or channel.channel,
+                    ts=ts,
+                    text=rendered.text,
+                    blocks=rendered.blocks,
+                    **NO_AUTO_PARSING,
                 )
         except GatewayError as error:
-            error.alone = error.hindrance is None  # Edits and new messages have separate rate limits.
+            error.is_isolated = error.failure is None  # Edits and new messages have separate rate limits.
             raise
 
-    async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
+    async def find(self, channel: ChannelRef, nonce: str, attempted_at: datetime) -> MessageRef | None:
         """Raise `SearchUnsupportedError`, because the app has no scope for reading messages."""
         raise SearchUnsupportedError
 
-    async def _wait_briefly(self, what: str) -> None:
+    async def _wait_for_rate_limit(self, key: str) -> None:
         """Wait up to a second for a rate limit, and raise `GatewayError` if it lasts longer."""
-        if (delay := self._pace.wait(what)) > PAUSE:
-            self._must_be_free(what)
+        if (delay := self._rate_limiter.get_delay(key)) > MESSAGE_INTERVAL_SECONDS:
+            self._check_rate_limit(key)
         await asyncio.sleep(delay)
 
-    def _must_be_free(self, what: str) -> None:
-        if (delay := self._pace.wait(what)) > 0:
+    def _check_rate_limit(self, key: str) -> None:
+        if (delay := self._rate_limiter.get_delay(key)) > 0:
             raise GatewayError("not yet: Slack takes one message a second", retry_after=delay)
 
     @contextmanager
-    def _translated(self, channel: ChannelRef, limit: str) -> Iterator[None]:
+    def _translate_errors(self, channel: ChannelRef, limit_key: str) -> Iterator[None]:
         try:
             yield
         except NotInstalledError as not_installed:
@@ -260,12 +268,12 @@ class SlackGateway:
                 "Convenor is not installed in this workspace", permanent=True
             ) from not_installed
         except UnavailableError as unavailable:
-            raise GatewayError(str(unavailable), away=True) from unavailable
+            raise GatewayError(str(unavailable), is_outage=True) from unavailable
         except API_ERRORS as error:
-            if (delay := retry_after(error)) is not None:
-                self._pace.taken(limit, delay)
-            raise gateway_error(error) from error
+            if (delay := find_retry_after(error)) is not None:
+                self._rate_limiter.block(limit_key, delay)
+            raise to_gateway_error(error) from error
 
 
-def _emptied(view: MessageContent) -> Rendered:
-    return render((Paragraph(NOT_NEEDED),), view.reader)
+def _render_blank_page(content: MessageContent) -> RenderedMessage:
+    return render_message((Paragraph(UNUSED_PAGE_NOTICE),), content.locale)

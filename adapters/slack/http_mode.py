@@ -21,11 +21,11 @@ from bot.ports import Clock
 
 log = logging.getLogger(__name__)
 
-EVENTS = "/slack/events"
-BOLT_FAULTS = (AttributeError, LookupError, TypeError, ValueError)
+EVENTS_PATH = "/slack/events"
+BOLT_PAYLOAD_ERRORS = (AttributeError, LookupError, TypeError, ValueError)
 """The exceptions that Bolt raises for a payload that it does not understand."""
 _SSL_CHECK = re.compile(rb"(?:^|&)ssl_check=1(?:&|$)")
-_SHORT = 1000
+_MAX_SSL_CHECK_BYTES = 1000
 """How much of a body is searched for an SSL check, which has only two short fields."""
 
 
@@ -39,35 +39,35 @@ class _SignatureClock(signature.Clock):
         return self._clock.now().timestamp()
 
 
-class Http:
+class HttpModeHandler:
     """The handler for the app's Request URL, which receives events, commands and interactions."""
 
-    def __init__(self, secret: str, clock: Clock, app: AsyncApp) -> None:
-        self._verifier = signature.SignatureVerifier(secret, _SignatureClock(clock))
+    def __init__(self, signing_secret: str, clock: Clock, app: AsyncApp) -> None:
+        self._verifier = signature.SignatureVerifier(signing_secret, _SignatureClock(clock))
         self._app = app
 
-    async def serve(self, arrived: HttpRequest) -> HttpResponse:
+    async def handle_request(self, request: HttpRequest) -> HttpResponse:
         """Verify a request's signature, dispatch it to Bolt and return Bolt's response."""
-        if arrived.query.get("ssl_check") == "1" or _SSL_CHECK.search(arrived.body[:_SHORT]):
+        if request.query.get("ssl_check") == "1" or _SSL_CHECK.search(request.body[:_MAX_SSL_CHECK_BYTES]):
             # Slack occasionally checks the TLS certificate with an unsigned request.
             return HttpResponse(200)
-        if arrived.method != "POST":
+        if request.method != "POST":
             return HttpResponse(405)
-        if not self._signed(arrived.body, arrived.headers):
-            return _refused(401, "not signed")
-        arrived.next_begins()
-        payload = _read(arrived.body, arrived.headers.get("content-type", ""))
+        if not self._has_valid_signature(request.body, request.headers):
+            return _reject(401, "not signed")
+        request.release_queue()
+        payload = _parse_payload(request.body, request.headers.get("content-type", ""))
         if payload is None:
-            return _refused(400, "malformed")
+            return _reject(400, "malformed")
         try:
             # The request is verified and parsed. In "socket_mode", Bolt does not parse it again.
             response = await self._app.async_dispatch(AsyncBoltRequest(mode="socket_mode", body=payload))
-        except BOLT_FAULTS:
-            return _refused(400, "malformed")
+        except BOLT_PAYLOAD_ERRORS:
+            return _reject(400, "malformed")
         content_type = response.first_headers().get("content-type", "text/plain; charset=utf-8")
         return HttpResponse(response.status, (response.body or "").encode(), content_type)
 
-    def _signed(self, body: bytes, headers: Mapping[str, str]) -> bool:
+    def _has_valid_signature(self, body: bytes, headers: Mapping[str, str]) -> bool:
         try:
             return self._verifier.is_valid_request(body, dict(headers))
         except (ValueError, TypeError, OverflowError):
@@ -75,24 +75,24 @@ class Http:
             return False
 
 
-def _read(body: bytes, content_type: str) -> dict[str, Any] | None:
+def _parse_payload(body: bytes, content_type: str) -> dict[str, Any] | None:
     """Parse a JSON or form-encoded request body. Return None if it is not a Slack payload."""
     try:
         text = body.decode("utf-8")
         if content_type.partition(";")[0].strip() == "application/json":
-            return _typed(json.loads(text))
+            return _validate_payload(json.loads(text))
         fields = dict(parse_qsl(text, strict_parsing=True, keep_blank_values=True))
         if "payload" in fields:
-            return _typed(json.loads(fields["payload"]))
+            return _validate_payload(json.loads(fields["payload"]))
     except (ValueError, RecursionError):
         return None
     return fields if "command" in fields else None
 
 
-def _typed(payload: object) -> dict[str, Any] | None:
+def _validate_payload(payload: object) -> dict[str, Any] | None:
     return payload if isinstance(payload, dict) and isinstance(payload.get("type"), str) else None
 
 
-def _refused(status: int, why: str) -> HttpResponse:
-    log.warning("refused: %s", why, extra={"action": "slack_request_refused"})
-    return HttpResponse(status, why.encode())
+def _reject(status: int, reason: str) -> HttpResponse:
+    log.warning("refused: %s", reason, extra={"action": "slack_request_refused"})
+    return HttpResponse(status, reason.encode())

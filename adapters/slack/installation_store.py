@@ -15,17 +15,17 @@ from bot.ports import UnavailableError, Vault
 
 log = logging.getLogger(__name__)
 
-SPACE = "slack.workspaces"
-SPENT = "plain.slack.spent"
+INSTALLATIONS_NAMESPACE = "slack.workspaces"
+USED_STATES_NAMESPACE = "plain.slack.spent"
 """The vault namespace of OAuth `state` values that have been used."""
-BOTS = "plain.slack.bots"
+BOT_USERS_NAMESPACE = "plain.slack.bots"
 """The vault namespace that maps bot user ids to enterprise ids.
 
 A message names only a workspace, which can be any of the organisation's.
 """
-_AGAIN = 5.0
+_RETRY_SECONDS = 5.0
 """The delay between attempts to store a refreshed token."""
-_FRESH = 60.0
+_CACHE_SECONDS = 60.0
 """The cache lifetime of a lookup. It is short because another instance may change the vault."""
 
 
@@ -34,47 +34,53 @@ class InstallationStore:
 
     def __init__(self, vault: Vault) -> None:
         self._vault = vault
-        self._kept: dict[str, tuple[float, Installation | None]] = {}
+        self._cache: dict[str, tuple[float, Installation | None]] = {}
 
-    async def all(self) -> Sequence[Installation]:
+    async def list_installations(self) -> Sequence[Installation]:
         """List all installations.
 
         Raises:
             UnavailableError: The vault cannot be decrypted with the configured key.
         """
-        return [Installation(**json.loads(stored)) for stored in (await self._vault.all(SPACE)).values()]
+        return [
+            Installation(**json.loads(stored))
+            for stored in (await self._vault.get_all(INSTALLATIONS_NAMESPACE)).values()
+        ]
 
-    async def find(self, team: str) -> Installation | None:
+    async def find_installation(self, team: str) -> Installation | None:
         """Return the installation for a workspace id, enterprise id or org-wide bot user id, or None.
 
         Raises:
             UnavailableError: The vault cannot be read.
         """
-        cached = self._kept.get(team)
+        cached = self._cache.get(team)
         if cached is not None and cached[0] > time.monotonic():
             return cached[1]
         installation = await self._read(team)
-        if installation is None and (enterprise_id := await self._vault.get(BOTS, team)) is not None:
+        if (
+            installation is None
+            and (enterprise_id := await self._vault.get(BOT_USERS_NAMESPACE, team)) is not None
+        ):
             installation = await self._read(enterprise_id)
-        self._kept[team] = (time.monotonic() + _FRESH, installation)
+        self._cache[team] = (time.monotonic() + _CACHE_SECONDS, installation)
         return installation
 
     async def _read(self, team: str) -> Installation | None:
-        stored = await self._vault.get(SPACE, team)
+        stored = await self._vault.get(INSTALLATIONS_NAMESPACE, team)
         return Installation(**json.loads(stored)) if stored is not None else None
 
-    async def save(self, installed: Installation, *, whole: bool) -> None:
+    async def save_installation(self, installation: Installation, *, is_org_wide: bool) -> None:
         """Store an installation. An org-wide one is also indexed by its bot user id."""
-        await self._write(installed)
-        if whole:
-            await self._vault.put(BOTS, installed.user, installed.team)
+        await self._write(installation)
+        if is_org_wide:
+            await self._vault.put(BOT_USERS_NAMESPACE, installation.user, installation.team)
         log.info("installed", extra={"action": "slack_installed"})
 
-    async def _write(self, installed: Installation) -> None:
-        await self._vault.put(SPACE, installed.team, json.dumps(asdict(installed)))
-        self._kept.clear()
+    async def _write(self, installation: Installation) -> None:
+        await self._vault.put(INSTALLATIONS_NAMESPACE, installation.team, json.dumps(asdict(installation)))
+        self._cache.clear()
 
-    async def renewed(self, old: Installation, new: Installation) -> None:
+    async def save_refreshed_token(self, old: Installation, new: Installation) -> None:
         """Store a refreshed token, unless the app was reinstalled or uninstalled in the meantime.
 
         The old token is no longer valid, so this retries until the vault is available.
@@ -86,31 +92,31 @@ class InstallationStore:
                 return
             except UnavailableError as error:
                 log.warning("a token is not kept yet: %s", error, extra={"action": "slack_token_unkept"})
-                await asyncio.sleep(_AGAIN)
+                await asyncio.sleep(_RETRY_SECONDS)
 
-    async def forget(self, team: str, at: object) -> None:
+    async def delete_installation(self, team: str, event_time: object) -> None:
         """Delete an installation after the app was uninstalled or its token revoked.
 
         An installation that is newer than `event_time` (Unix seconds) is kept.
         """
-        installation = await self.find(team)
-        if installation is not None and isinstance(at, int) and at < installation.since:
+        installation = await self.find_installation(team)
+        if installation is not None and isinstance(event_time, int) and event_time < installation.since:
             log.info("the end of an earlier installation", extra={"action": "slack_uninstalled_before"})
             return
-        await self._vault.drop(SPACE, team)
-        self._kept.clear()
+        await self._vault.delete(INSTALLATIONS_NAMESPACE, team)
+        self._cache.clear()
         log.info("uninstalled", extra={"action": "slack_uninstalled"})
 
-    async def spend(self, state: str, at: datetime, life: timedelta) -> bool:
+    async def consume_state(self, state: str, now: datetime, lifetime: timedelta) -> bool:
         """Mark an OAuth `state` as used, and return False if it had been used before.
 
         Records that are older than `lifetime` are deleted.
         """
-        used = await self._vault.all(SPENT)
+        used = await self._vault.get_all(USED_STATES_NAMESPACE)
         if state in used:
             return False
-        await self._vault.put(SPENT, state, at.isoformat())
+        await self._vault.put(USED_STATES_NAMESPACE, state, now.isoformat())
         for old_state, used_at in used.items():
-            if datetime.fromisoformat(used_at) < at - life:
-                await self._vault.drop(SPENT, old_state)
+            if datetime.fromisoformat(used_at) < now - lifetime:
+                await self._vault.delete(USED_STATES_NAMESPACE, old_state)
         return True

@@ -2,36 +2,36 @@
 
 from __future__ import annotations
 
-BLOCKS = 50
+MAX_BLOCKS = 50
 """Blocks in one message."""
-SECTION = 3000
-ALL_TEXT = 12_000
+MAX_SECTION_LENGTH = 3000
+MAX_MESSAGE_LENGTH = 12_000
 """Text in all blocks of a message. Slack's undocumented limit is slightly above 13,000."""
-HEADER = 100
+MAX_HEADER_LENGTH = 100
 """Slack allows 150, but long headings are hard to read."""
-LABEL = 75
+MAX_LABEL_LENGTH = 75
 """The text of a button or a menu option."""
-ROW = 5
+MAX_BUTTONS_PER_ROW = 5
 """Slack allows 25."""
-FALLBACK = 3900
+MAX_FALLBACK_LENGTH = 3900
 """The fallback text that accompanies the blocks. `chat.update` allows 4,000."""
-OPTIONS = 100
-OPTION_VALUE = 75
+MAX_OPTIONS = 100
+MAX_OPTION_VALUE_LENGTH = 75
 """Some sources say 150. The smaller value is safe."""
-TITLE = 24
+MAX_MODAL_TITLE_LENGTH = 24
 """This also applies to the labels of a modal's submit and close buttons."""
-INPUT = 3000
-INPUT_LABEL = 2000
-PRIVATE_METADATA = 3000
-PLACEHOLDER = 150
+MAX_INPUT_LENGTH = 3000
+MAX_INPUT_LABEL_LENGTH = 2000
+MAX_METADATA_LENGTH = 3000
+MAX_PLACEHOLDER_LENGTH = 150
 """The text that a menu shows before an option is selected."""
-TABLE_ROWS = 100
+MAX_TABLE_ROWS = 100
 """Rows in a table, including the header row. A message can have one table."""
-TABLE_COLUMNS = 20
-TABLE = 10_000
-CHARTS = 2
+MAX_TABLE_COLUMNS = 20
+MAX_TABLE_LENGTH = 10_000
+MAX_CHARTS = 2
 """Charts in one message."""
-SERIES = 12
-CATEGORIES = 20
-CHART_LABEL = 20
-CHART_TITLE = 50
+MAX_CHART_SERIES = 12
+MAX_CHART_CATEGORIES = 20
+MAX_CHART_LABEL_LENGTH = 20
+MAX_CHART_TITLE_LENGTH = 50

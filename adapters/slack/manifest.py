@@ -1,51 +1,53 @@
 """The Slack app manifest. docs/guides/slack.md explains each scope."""
 
 from __future__ import annotations
+
 import json
 from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any
-from adapters.slack.http_mode import EVENTS
-from adapters.slack.member_events import MEMBERS
-from adapters.slack.member_events import USER_GROUPS
-from bot.engine.platform import SettingsError
+
+from adapters.slack.http_mode import EVENTS_PATH
+from adapters.slack.member_events import CHANNEL_MEMBER_EVENTS, USER_GROUP_EVENTS, WORKSPACE_EVENTS
+from bot.engine.platform import PlatformSettingsError
 from bot.framework.commands import Shortcut
 from bot.framework.signature import CommandSignature
-from bot.parse.command_finder import ROOT
-from bot.rendering.truncation import truncate
+from bot.parse.command_finder import ROOT_COMMAND
+from bot.rendering.truncation import truncate_text
 from bot.settings import Settings
-from adapters.slack.member_events import WORKSPACE_EVENTS
 
-SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
-OPTIONAL = {
+REQUIRED_SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
+OPTIONAL_SCOPES = {
     "channels:read": "nobody tells when we are invited to a channel, so what waits there comes a little later",
     "usergroups:read": "user groups cannot vote",
     "usergroups:write": "no user group moves with the turns of a rotation",
     "pins:write": "the group's card is not pinned to its channel",
 }
 """The scopes that a workspace may withhold, each with the consequence of doing so."""
-BOT_EVENTS = ("app_home_opened", "app_mention", *WORKSPACE_EVENTS, *MEMBERS, *USER_GROUPS)
-REVOKED = ("app_uninstalled", "tokens_revoked")
+BOT_EVENTS = ("app_home_opened", "app_mention", *WORKSPACE_EVENTS, *CHANNEL_MEMBER_EVENTS, *USER_GROUP_EVENTS)
+UNINSTALL_EVENTS = ("app_uninstalled", "tokens_revoked")
 """Events that end an installation. They are subscribed to only if OAuth is configured."""
-_NAME = 35
-_ABOUT = 140
-_SHORTCUT = 24
-_SHORTCUT_ABOUT = 150
-_MOST_SHORTCUTS = 10
-_NO_ADDRESS = (
+_MAX_NAME_LENGTH = 35
+_MAX_DESCRIPTION_LENGTH = 140
+_MAX_SHORTCUT_NAME_LENGTH = 24
+_MAX_SHORTCUT_DESCRIPTION_LENGTH = 150
+_MAX_SHORTCUTS = 10
+_MISSING_URL = (
     "Slack has to be told your public address. Set CONVENOR_WEB_URL, such as https://convenor.example.org, and print "
     "the manifest again."
 )
 
 
-class Mode(StrEnum):
+class ConnectionMode(StrEnum):
     """The way in which Slack delivers requests: Socket Mode or HTTP."""
 
     SOCKET = "socket"
     HTTP = "http"
 
 
-def manifest(specs: Mapping[str, CommandSignature], settings: Settings, mode: Mode | None) -> str:
+def render_slack_manifest(
+    signatures: Mapping[str, CommandSignature], settings: Settings, mode: ConnectionMode | None
+) -> str:
     """Return the app manifest as JSON, ready to be pasted into Slack.
 
     If `mode` is None, it is inferred from the configured credentials.
@@ -55,21 +57,23 @@ def manifest(specs: Mapping[str, CommandSignature], settings: Settings, mode: Mo
     """
     if mode is None:
         http = settings.slack_app_token is None and settings.slack_signing_secret is not None
-        mode = Mode.HTTP if http else Mode.SOCKET
+        mode = ConnectionMode.HTTP if http else ConnectionMode.SOCKET
     uses_oauth, url = settings.slack_client_id is not None, settings.web_url
-    if url is None and (uses_oauth or mode is Mode.HTTP):
-        raise SettingsError(_NO_ADDRESS)
-    address = f"{url}{EVENTS}" if mode is Mode.HTTP else None
+    if url is None and (uses_oauth or mode is ConnectionMode.HTTP):
+        raise PlatformSettingsError(_MISSING_URL)
+    address = f"{url}{EVENTS_PATH}" if mode is ConnectionMode.HTTP else None
     request_url = {"request_url": address} if address else {}
-    optional = [*OPTIONAL]
-    oauth: dict[str, Any] = {"scopes": {"bot": [*SCOPES, *optional], "bot_optional": optional}}
+    optional = [*OPTIONAL_SCOPES]
+    oauth: dict[str, Any] = {"scopes": {"bot": [*REQUIRED_SCOPES, *optional], "bot_optional": optional}}
     if uses_oauth:
         oauth["redirect_urls"] = [f"{url}/slack/oauth_redirect"]
     document = {
         "_metadata": {"major_version": 2, "minor_version": 0},
         "display_information": {
-            "name": truncate("Convenor", _NAME),
-            "description": truncate("Keeps the decisions of working groups fair and on the record", _ABOUT),
+            "name": truncate_text("Convenor", _MAX_NAME_LENGTH),
+            "description": truncate_text(
+                "Keeps the decisions of working groups fair and on the record", _MAX_DESCRIPTION_LENGTH
+            ),
         },
         "features": {
             "app_home": {
@@ -78,10 +82,12 @@ def manifest(specs: Mapping[str, CommandSignature], settings: Settings, mode: Mo
                 "messages_tab_read_only_enabled": True,
             },
             "bot_user": {"display_name": "Convenor", "always_online": True},
-            "shortcuts": [_menu(path, shortcut) for path, shortcut in shortcuts(specs).items()],
+            "shortcuts": [
+                _render_shortcut(path, shortcut) for path, shortcut in collect_shortcuts(signatures).items()
+            ],
             "slash_commands": [
                 {
-                    "command": f"/{ROOT}",
+                    "command": f"/{ROOT_COMMAND}",
                     "description": "What waits for you, and everything that Convenor can do",
                     "usage_hint": "inbox | vote … | poll … | help",
                     "should_escape": True,
@@ -93,31 +99,31 @@ def manifest(specs: Mapping[str, CommandSignature], settings: Settings, mode: Mo
         "settings": {
             "event_subscriptions": {
                 **request_url,
-                "bot_events": sorted((*BOT_EVENTS, *(REVOKED if uses_oauth else ()))),
+                "bot_events": sorted((*BOT_EVENTS, *(UNINSTALL_EVENTS if uses_oauth else ()))),
             },
             "interactivity": {"is_enabled": True, **request_url},
             "org_deploy_enabled": True,
-            "socket_mode_enabled": mode is Mode.SOCKET,
+            "socket_mode_enabled": mode is ConnectionMode.SOCKET,
             "token_rotation_enabled": False,
         },
     }
     return json.dumps(document, indent=2, ensure_ascii=False)
 
 
-def shortcuts(specs: Mapping[str, CommandSignature]) -> dict[str, Shortcut]:
+def collect_shortcuts(signatures: Mapping[str, CommandSignature]) -> dict[str, Shortcut]:
     """Return the shortcuts that commands declare, by command path, up to Slack's limit of ten."""
     by_path = {
         signature.command.path: shortcut
-        for signature in specs.values()
+        for signature in signatures.values()
         if (shortcut := signature.command.find_entry_point(Shortcut))
     }
-    return dict(list(by_path.items())[:_MOST_SHORTCUTS])
+    return dict(list(by_path.items())[:_MAX_SHORTCUTS])
 
 
-def _menu(path: str, shortcut: Shortcut) -> dict[str, str]:
+def _render_shortcut(path: str, shortcut: Shortcut) -> dict[str, str]:
     return {
-        "name": truncate(shortcut.name.source, _SHORTCUT),
-        "type": "message" if shortcut.message else "global",
+        "name": truncate_text(shortcut.name.source, _MAX_SHORTCUT_NAME_LENGTH),
+        "type": "message" if shortcut.message_param else "global",
         "callback_id": path,
-        "description": truncate(shortcut.description.source, _SHORTCUT_ABOUT),
+        "description": truncate_text(shortcut.description.source, _MAX_SHORTCUT_DESCRIPTION_LENGTH),
     }

@@ -11,117 +11,141 @@ from typing import Any, Final
 
 from slack_sdk.web.async_client import AsyncWebClient
 
-from adapters.slack.directory import Directory, Profile, patiently
+from adapters.slack.directory import UserDirectory, UserProfile, call_with_retry
 from adapters.slack.errors import API_ERRORS, get_error_code
 from adapters.slack.markup import PLATFORM
-from adapters.slack.workspaces import NotInstalledError, Workspaces
+from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.addresses import AccountRef, ChannelRef
 from bot.models.interactions import PlatformInfo
 from bot.models.member_sync import MemberStatus, SyncRequest
 from bot.ports import UnavailableError
 
-PRIVATE_CHANNELS: Final = "groups:read"
+PRIVATE_CHANNELS_SCOPE: Final = "groups:read"
 """The scope that is needed to list the members of private channels."""
-_PAGE: Final = 999
-_ORGANISATION: Final = "E"
+_PAGE_SIZE: Final = 999
+_ENTERPRISE_ID_PREFIX: Final = "E"
 
 
 class SlackMemberSource:
     """The Slack implementation of `bot.jobs.member_sync.MemberSource`."""
 
     platform = PLATFORM
-    tells_roles = True
+    has_role_events = True
 
-    def __init__(self, workspaces: Workspaces, names: Directory) -> None:
+    def __init__(self, workspaces: WorkspaceRegistry, directory: UserDirectory) -> None:
         self._workspaces = workspaces
-        self._names = names
+        self._directory = directory
 
-    async def roles(self, look: SyncRequest) -> Mapping[str, int | None]:
+    async def count_role_members(self, request: SyncRequest) -> Mapping[str, int | None]:
         """Map each requested user group to 0 if it exists, or to None if it is deleted or disabled."""
-        response = await self._call(look, lambda web: web.usergroups_list, await self._workspace(look))
+        response = await self._call_api(
+            request, lambda web: web.usergroups_list, await self._fetch_workspace_id(request)
+        )
         enabled = {str(user_group["id"]) for user_group in response["usergroups"]}
-        return {group_id: 0 if group_id in enabled else None for group_id in look.marks}
+        return {group_id: 0 if group_id in enabled else None for group_id in request.role_ids}
 
-    async def people(self, look: SyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
+    async def fetch_member_statuses(
+        self, request: SyncRequest
+    ) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
         """Yield the current status of the requested accounts and of the user groups' members.
 
         Raises:
             UnavailableError: A lookup failed. If it was of a profile or the channel, all other statuses are
                 yielded first.
         """
-        team, workspace, failure = look.where.space, await self._workspace(look), None
+        team, workspace, failure = request.channel.workspace, await self._fetch_workspace_id(request), None
         group_members: dict[str, set[str]] = {}
-        for group_id in look.marks:
-            response = await self._call(
-                look, lambda web: web.usergroups_users_list, workspace, usergroup=group_id
+        for group_id in request.role_ids:
+            response = await self._call_api(
+                request, lambda web: web.usergroups_users_list, workspace, usergroup=group_id
             )
             group_members[group_id] = set(response["users"])
         accounts = {
             user: AccountRef(PLATFORM, team, user) for users in group_members.values() for user in users
         }
-        accounts |= {account.user: account for account in look.accounts}
+        accounts |= {account.user: account for account in request.accounts}
         # A shared channel can have external users, whose profiles only their own workspace provides.
-        local_users = sorted(user for user, account in accounts.items() if account.space == team)
-        profiles = await self._names.many(team, local_users, workspace, fresh=True)
+        local_users = sorted(user for user, account in accounts.items() if account.workspace == team)
+        profiles = await self._directory.fetch_profiles(team, local_users, workspace, refresh=True)
         # Anyone can read a public channel, including one that used to be private.
         channel_members, is_public = None, False
         try:
-            is_public = not (await self._channel(look)).get("is_private")
-            channel_members = None if is_public else await self._members(look)
+            is_public = not (await self._fetch_channel(request)).get("is_private")
+            channel_members = None if is_public else await self._fetch_channel_members(request)
         except UnavailableError as error:
             failure = error
         for user, account in accounts.items():
-            profile = profiles.get(user, Profile())
-            if profile.known and not profile.bot:
+            profile = profiles.get(user, UserProfile())
+            if profile.is_known and not profile.is_bot:
                 user_groups = frozenset(
                     group_id for group_id, users in group_members.items() if user in users
                 )
                 status = MemberStatus(
-                    account, not profile.deactivated, user_groups, frozenset(group_members) - user_groups
+                    account, not profile.is_deactivated, user_groups, frozenset(group_members) - user_groups
                 )
-                can_read = is_public and not profile.deactivated
-                yield look.where if can_read else ChannelRef(PLATFORM, team, ""), profile.facts(status)
-            elif user in profiles and not profile.known:
+                can_read = is_public and not profile.is_deactivated
+                yield (
+                    request.channel if can_read else ChannelRef(PLATFORM, team, ""),
+                    profile.to_platform_info(status),
+                )
+            elif user in profiles and not profile.is_known:
                 failure = UnavailableError("Slack did not tell of everybody")
-            if channel_members is not None and not profile.deactivated:
-                yield look.where, PlatformInfo(sighting=MemberStatus(account, user in channel_members))
+            if channel_members is not None and not profile.is_deactivated:
+                yield (
+                    request.channel,
+                    PlatformInfo(member_status=MemberStatus(account, user in channel_members)),
+                )
         if failure is not None:
             raise failure
 
-    async def _members(self, look: SyncRequest) -> set[str]:
+    async def _fetch_channel_members(self, request: SyncRequest) -> set[str]:
         members, cursor = set[str](), ""
         while True:
-            kwargs: dict[str, Any] = {"channel": look.where.channel, "limit": _PAGE, "cursor": cursor}
-            page = await self._call(look, lambda web: web.conversations_members, **kwargs)
+            kwargs: dict[str, Any] = {
+                "channel": request.channel.channel,
+                "limit": _PAGE_SIZE,
+                "cursor": cursor,
+            }
+            page = await self._call_api(request, lambda web: web.conversations_members, **kwargs)
             members.update(page["members"])
             cursor = (page.get("response_metadata") or {}).get("next_cursor") or ""
             if not cursor:
                 return members
 
-    async def _channel(self, look: SyncRequest) -> Mapping[str, Any]:
+    async def _fetch_channel(self, request: SyncRequest) -> Mapping[str, Any]:
         """Return the conversation object, or an empty mapping for a public channel without `channels:read`."""
         try:
-            response = await self._call(look, lambda web: web.conversations_info, channel=look.where.channel)
+            response = await self._call_api(
+                request, lambda web: web.conversations_info, channel=request.channel.channel
+            )
         except UnavailableError as error:
-            if str(error) == "missing_scope" and await self._names.may(look.where.space, PRIVATE_CHANNELS):
+            if str(error) == "missing_scope" and await self._directory.has_scope(
+                request.channel.workspace, PRIVATE_CHANNELS_SCOPE
+            ):
                 return {}
             raise
         return dict(response["channel"])
 
-    async def _workspace(self, look: SyncRequest) -> str:
+    async def _fetch_workspace_id(self, request: SyncRequest) -> str:
         """Return the channel's workspace id under an org-wide installation, and otherwise "".
 
         An organisation lists its users and user groups per workspace.
         """
-        if not look.where.space.startswith(_ORGANISATION):
+        if not request.channel.workspace.startswith(_ENTERPRISE_ID_PREFIX):
             return ""
-        return str((await self._channel(look)).get("context_team_id") or "")
+        return str((await self._fetch_channel(request)).get("context_team_id") or "")
 
-    async def _call(
-        self, look: SyncRequest, method: Callable[[AsyncWebClient], Any], workspace: str = "", **given: Any
+    async def _call_api(
+        self,
+        request: SyncRequest,
+        method: Callable[[AsyncWebClient], Any],
+        workspace: str = "",
+        **kwargs: Any,
     ) -> Any:
         try:
-            client = await self._workspaces.client(look.where.space, retry=True, workspace=workspace)
-            return await patiently(method(client), **given)
+            client = await self._workspaces.get_client(
+                request.channel.workspace, retry=True, workspace=workspace
+            )
+            return await call_with_retry(method(client), **kwargs)
         except (NotInstalledError, *API_ERRORS) as error:
             raise UnavailableError(get_error_code(error) or type(error).__name__) from error

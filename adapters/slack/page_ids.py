@@ -6,7 +6,7 @@ from typing import Self
 
 from bot.frozen import frozen
 
-_IN_THREAD, _IN = "+", ":"
+_PAGE_SEPARATOR, _CONVERSATION_SEPARATOR = "+", ":"
 
 
 @frozen
@@ -17,18 +17,18 @@ class PageIds:
     never get more pages (`is_single`). A direct message is prefixed with its conversation id: `D1:1.5`.
     """
 
-    place: str
+    conversation: str
     first: str
     rest: tuple[str, ...] = ()
-    single: bool = False
+    is_single: bool = False
 
     def __str__(self) -> str:
-        pages = _IN_THREAD.join((self.first, *(("",) if self.single else self.rest)))
-        return f"{self.place}{_IN}{pages}" if self.place else pages
+        pages = _PAGE_SEPARATOR.join((self.first, *(("",) if self.is_single else self.rest)))
+        return f"{self.conversation}{_CONVERSATION_SEPARATOR}{pages}" if self.conversation else pages
 
     @classmethod
     def parse(cls, text: str) -> Self:
         """Parse the string form of a post's message ids."""
-        conversation, _, pages = text.rpartition(_IN)
-        first, *rest = pages.split(_IN_THREAD)
+        conversation, _, pages = text.rpartition(_CONVERSATION_SEPARATOR)
+        first, *rest = pages.split(_PAGE_SEPARATOR)
         return cls(conversation, first, tuple(filter(None, rest)), rest == [""])

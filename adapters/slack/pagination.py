@@ -5,98 +5,100 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from adapters.common.pagination import FOLLOWS
+from adapters.common.pagination import CONTINUATION_NOTICE
 from adapters.slack import limits
 from adapters.slack.rendering import (
     Json,
-    Rendered,
-    cut_to_fit,
+    RenderedMessage,
+    count_block_chars,
     fits_in_message,
+    format_mrkdwn,
+    get_block_text,
     join_sections,
-    length_of,
-    notice,
-    parts_of,
-    section,
-    shortened,
-    text_of,
-    words_in,
+    make_section,
+    render_blocks,
+    render_notification_text,
+    truncate_blocks,
+    truncate_mrkdwn,
 )
 from bot.blocks import Block, Breakdown, ButtonRow, FieldList, Table
-from bot.framework.pagination import page_buttons
+from bot.framework.pagination import make_pagination_buttons
 from bot.models.interactions import MessageContent, UserLocale
 
 
-def posted(view: MessageContent, most: int, charts: int = limits.CHARTS) -> list[Rendered]:
+def render_post_pages(
+    content: MessageContent, max_pages: int, max_charts: int = limits.MAX_CHARTS
+) -> list[RenderedMessage]:
     """Render a post as at most `max_pages` messages, truncating the last one if necessary.
 
     If there are several, the first one says so and carries the buttons.
     """
-    slack_blocks = join_sections(parts_of(view.blocks, view.reader, charts=charts))
-    if most > 1 and not fits_in_message(slack_blocks):
-        pages = _paged(slack_blocks, view)
-        if len(pages) > most:
-            rest = [block for page in pages[most - 1 :] for block in page]
-            pages = [*pages[: most - 1], cut_to_fit(rest, view.reader)]
+    slack_blocks = join_sections(render_blocks(content.blocks, content.locale, max_charts=max_charts))
+    if max_pages > 1 and not fits_in_message(slack_blocks):
+        pages = _split_into_pages(slack_blocks, content)
+        if len(pages) > max_pages:
+            rest = [block for page in pages[max_pages - 1 :] for block in page]
+            pages = [*pages[: max_pages - 1], truncate_blocks(rest, content.locale)]
     else:
-        pages = [cut_to_fit(slack_blocks, view.reader)]
-    texts = [notice(view), *map(_plainly, pages[1:])]
-    return [Rendered(page, text) for page, text in zip(pages, texts, strict=True)]
+        pages = [truncate_blocks(slack_blocks, content.locale)]
+    texts = [render_notification_text(content), *map(_render_page_text, pages[1:])]
+    return [RenderedMessage(page, text) for page, text in zip(pages, texts, strict=True)]
 
 
-def ringing(page: Rendered, user_groups: Iterable[str]) -> Rendered:
+def add_group_mentions(page: RenderedMessage, user_groups: Iterable[str]) -> RenderedMessage:
     """Return the page with mentions that notify the given user groups.
 
     Slack looks for mentions in the blocks, so they are added there too. The first edit removes them.
     """
     mentions = " ".join(f"<!subteam^{group_id}>" for group_id in user_groups)
     line: Json = {"type": "context", "elements": [{"type": "mrkdwn", "text": mentions}]}
-    return replace(page, blocks=[*page.blocks[: limits.BLOCKS - 1], line], text=f"{mentions} {page.text}")
+    return replace(page, blocks=[*page.blocks[: limits.MAX_BLOCKS - 1], line], text=f"{mentions} {page.text}")
 
 
-def one_page(blocks: Sequence[Block], reader: UserLocale, draft: str, page: int) -> tuple[Block, ...]:
+def paginate_reply(blocks: Sequence[Block], locale: UserLocale, draft: str, page: int) -> tuple[Block, ...]:
     """Return one page of a long reply, with buttons that lead to the other pages.
 
     Pages are numbered from 1. A number beyond the end returns the last page.
     """
     pages: list[list[Block]] = [[]]
     chars_left = blocks_left = 0
-    for piece in (piece for block in blocks for piece in _divided(block)):
-        parts = parts_of((piece,), reader)
-        length = sum(map(length_of, parts))
+    for piece in (piece for block in blocks for piece in _split_rows(block)):
+        parts = render_blocks((piece,), locale)
+        length = sum(map(count_block_chars, parts))
         if pages[-1] and (length > chars_left or len(parts) > blocks_left):
             pages.append([])
         if not pages[-1]:
             # Reserve space for the newlines that are added when the parts are joined.
-            chars_left, blocks_left = limits.ALL_TEXT - limits.BLOCKS, limits.BLOCKS - 1
+            chars_left, blocks_left = limits.MAX_MESSAGE_LENGTH - limits.MAX_BLOCKS, limits.MAX_BLOCKS - 1
         pages[-1].append(piece)
         chars_left, blocks_left = chars_left - length, blocks_left - len(parts)
     page = min(page, len(pages))
-    buttons = page_buttons(draft, page, len(pages))
-    return (*_rejoined(pages[page - 1]), *((ButtonRow(buttons),) if buttons else ()))
+    buttons = make_pagination_buttons(draft, page, len(pages))
+    return (*_merge_rows(pages[page - 1]), *((ButtonRow(buttons),) if buttons else ()))
 
 
-def _divided(block: Block) -> Iterator[Block]:
+def _split_rows(block: Block) -> Iterator[Block]:
     match block:
         case FieldList():
             yield from (FieldList((row,)) for row in block.rows)
         case Breakdown():
-            yield from (Breakdown(block.parts, (row,)) for row in block.rows)
+            yield from (Breakdown(block.categories, (row,)) for row in block.rows)
         case Table():
-            yield from (Table(block.head, (row,)) for row in block.rows)
+            yield from (Table(block.header, (row,)) for row in block.rows)
         case _:
             yield block
 
 
-def _rejoined(pieces: Iterable[Block]) -> Iterator[Block]:
+def _merge_rows(pieces: Iterable[Block]) -> Iterator[Block]:
     previous: Block | None = None
     for piece in pieces:
         match previous, piece:
             case FieldList(), FieldList():
                 previous = FieldList(previous.rows + piece.rows)
-            case Breakdown(), Breakdown() if previous.parts == piece.parts:
-                previous = Breakdown(previous.parts, previous.rows + piece.rows)
-            case Table(), Table() if previous.head == piece.head:
-                previous = Table(previous.head, previous.rows + piece.rows)
+            case Breakdown(), Breakdown() if previous.categories == piece.categories:
+                previous = Breakdown(previous.categories, previous.rows + piece.rows)
+            case Table(), Table() if previous.header == piece.header:
+                previous = Table(previous.header, previous.rows + piece.rows)
             case _:
                 if previous is not None:
                     yield previous
@@ -105,29 +107,38 @@ def _rejoined(pieces: Iterable[Block]) -> Iterator[Block]:
         yield previous
 
 
-def _paged(made: Sequence[Json], view: MessageContent) -> list[list[Json]]:
+def _split_into_pages(slack_blocks: Sequence[Json], content: MessageContent) -> list[list[Json]]:
     content_end = next(
-        (index for index in range(len(made), 0, -1) if made[index - 1]["type"] != "actions"), 0
+        (index for index in range(len(slack_blocks), 0, -1) if slack_blocks[index - 1]["type"] != "actions"),
+        0,
     )
     button_rows = [
         block
-        for index, block in enumerate(made)
-        if block["type"] == "actions" and (view.card or index >= content_end)
-    ][: limits.BLOCKS // 2]
-    footer = [section(words_in(FOLLOWS, view.reader)), *button_rows]
+        for index, block in enumerate(slack_blocks)
+        if block["type"] == "actions" and (content.is_card or index >= content_end)
+    ][: limits.MAX_BLOCKS // 2]
+    footer = [make_section(format_mrkdwn(CONTINUATION_NOTICE, content.locale)), *button_rows]
     pages: list[list[Json]] = [[]]
-    chars_left, blocks_left = limits.ALL_TEXT - length_of(footer[0]), limits.BLOCKS - len(footer)
-    for block in made:
+    chars_left, blocks_left = (
+        limits.MAX_MESSAGE_LENGTH - count_block_chars(footer[0]),
+        limits.MAX_BLOCKS - len(footer),
+    )
+    for block in slack_blocks:
         if any(block is row for row in button_rows):
             continue
-        if length_of(block) > chars_left or not blocks_left:
+        if count_block_chars(block) > chars_left or not blocks_left:
             pages.append([])
-            chars_left, blocks_left = limits.ALL_TEXT, limits.BLOCKS
+            chars_left, blocks_left = limits.MAX_MESSAGE_LENGTH, limits.MAX_BLOCKS
         pages[-1].append(block)
-        chars_left, blocks_left = chars_left - length_of(block), blocks_left - 1
+        chars_left, blocks_left = chars_left - count_block_chars(block), blocks_left - 1
     pages[0] += footer
     return pages
 
 
-def _plainly(made: Iterable[Json]) -> str:
-    return shortened("\n".join(filter(None, map(text_of, made))), limits.FALLBACK) or "…"
+def _render_page_text(slack_blocks: Iterable[Json]) -> str:
+    return (
+        truncate_mrkdwn(
+            "\n".join(filter(None, map(get_block_text, slack_blocks))), limits.MAX_FALLBACK_LENGTH
+        )
+        or "…"
+    )

@@ -4,25 +4,27 @@ from __future__ import annotations
 
 import time
 
-PAUSE = 1.0
+MESSAGE_INTERVAL_SECONDS = 1.0
 """The minimum interval between two messages in a channel."""
-_MANY = 5000
+_PRUNE_THRESHOLD = 5000
 
 
 class RateLimiter:
     """A record of when each channel or API method may next be used, on the monotonic clock."""
 
-    def __init__(self, pause: float = PAUSE) -> None:
-        self._pause = pause
-        self._free: dict[str, float] = {}
+    def __init__(self, interval_seconds: float = MESSAGE_INTERVAL_SECONDS) -> None:
+        self._interval_seconds = interval_seconds
+        self._blocked_until: dict[str, float] = {}
 
-    def wait(self, what: str) -> float:
+    def get_delay(self, key: str) -> float:
         """Return the seconds until `key` may be used again, or 0 if it is available now."""
-        return max(self._free.get(what, 0.0) - time.monotonic(), 0.0)
+        return max(self._blocked_until.get(key, 0.0) - time.monotonic(), 0.0)
 
-    def taken(self, what: str, seconds: float | None = None) -> None:
+    def block(self, key: str, seconds: float | None = None) -> None:
         """Block `key` for `seconds`, by default the message interval. A longer existing block is kept."""
         now = time.monotonic()
-        self._free[what] = max(self._free.get(what, 0.0), now + (self._pause if seconds is None else seconds))
-        if len(self._free) > _MANY:
-            self._free = {name: until for name, until in self._free.items() if until > now}
+        self._blocked_until[key] = max(
+            self._blocked_until.get(key, 0.0), now + (self._interval_seconds if seconds is None else seconds)
+        )
+        if len(self._blocked_until) > _PRUNE_THRESHOLD:
+            self._blocked_until = {name: until for name, until in self._blocked_until.items() if until > now}

@@ -11,18 +11,18 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, assert_never
 
 from adapters.slack import limits
-from adapters.slack.markup import PLATFORM, FallbackMarkup, PlainSlack, SlackMarkup, address
+from adapters.slack.markup import PLATFORM, FallbackMarkup, PlainTextMarkup, SlackMarkup, format_message_url
 from bot.blocks import (
     Block,
     Breakdown,
     Button,
     ButtonRow,
     ButtonStyle,
+    ChatBlock,
     Divider,
     FieldList,
     Footnote,
     Heading,
-    InChat,
     Paragraph,
     Quote,
     Select,
@@ -37,102 +37,110 @@ from bot.i18n import LazyText, Text
 from bot.models.interactions import MessageContent, UserLocale
 from bot.rendering.formatter import format_text
 from bot.rendering.plain_text import (
-    quoted,
+    drop_empty_columns,
+    format_quote,
     render_notification,
     render_plain_text,
-    rows,
-    without_empty_columns,
+    render_rows,
 )
-from bot.rendering.truncation import truncate
+from bot.rendering.truncation import truncate_text
 
 Json = dict[str, Any]
 
-PRESS = "press"
+BUTTON_ACTION_PREFIX = "press"
 """The action id prefix of command buttons. The command is in the button's value."""
-LEADS = "link"
+LINK_ACTION_PREFIX = "link"
 """The action id prefix of link buttons. Slack reports their clicks, which are ignored."""
-PICK = "pick"
+SELECT_ACTION_PREFIX = "pick"
 """The action id prefix of select menus. It is followed by a number and the command."""
-CHART, TABLE = "data_visualization", "table"
+CHART_BLOCK_TYPE, TABLE_BLOCK_TYPE = "data_visualization", "table"
 _MARKUP = SlackMarkup()
 _FALLBACK = FallbackMarkup()
-_PLAIN = PlainSlack()
-COPIED = limits.SECTION - 6
+_PLAIN = PlainTextMarkup()
+MAX_CODE_BLOCK_LENGTH = limits.MAX_SECTION_LENGTH - 6
 """The characters that fit in a section between the code fences."""
-_BLANKS = re.compile(r"\s*\n\s*")
-_WHOLE = re.compile(r"<[^<>]*>|&[a-z]+;|`[^`\n]*`")
+_LINE_BREAK = re.compile(r"\s*\n\s*")
+_UNBREAKABLE = re.compile(r"<[^<>]*>|&[a-z]+;|`[^`\n]*`")
 """Spans that must not be split: links, mentions, dates, entities and inline code."""
-_MORE = Text("The rest does not fit into one message here.")
+_TRUNCATED = Text("The rest does not fit into one message here.")
 
 
 @frozen
-class Rendered:
+class RenderedMessage:
     """The Block Kit blocks and the fallback text of one Slack message."""
 
     blocks: list[Json]
     text: str
     """The fallback text for notifications, screen readers and search."""
-    whole: bool = True
+    is_complete: bool = True
     """False if the message was truncated."""
 
     @property
     def has_table(self) -> bool:
         """Whether the message contains a table block."""
-        return any(block["type"] == TABLE for block in self.blocks)
+        return any(block["type"] == TABLE_BLOCK_TYPE for block in self.blocks)
 
 
-def render(blocks: Sequence[Block], reader: UserLocale, *, tables: int = 1) -> Rendered:
+def render_message(blocks: Sequence[Block], locale: UserLocale, *, max_tables: int = 1) -> RenderedMessage:
     """Render a non-empty sequence of blocks as one Slack message, truncating it if necessary.
 
     Modals cannot contain table blocks, so pass `max_tables=0` for them.
     """
-    slack_blocks = join_sections(parts_of(blocks, reader, tables=tables))
+    slack_blocks = join_sections(render_blocks(blocks, locale, max_tables=max_tables))
     fits = fits_in_message(slack_blocks)
-    return Rendered(slack_blocks if fits else _cut(slack_blocks, reader), fallback(blocks, reader), fits)
+    return RenderedMessage(
+        slack_blocks if fits else _drop_overflow(slack_blocks, locale),
+        render_fallback_text(blocks, locale),
+        fits,
+    )
 
 
-def fallback(blocks: Iterable[Block], reader: UserLocale) -> str:
+def render_fallback_text(blocks: Iterable[Block], locale: UserLocale) -> str:
     """Render blocks as the message's fallback text, without buttons and truncated to fit."""
-    return shortened(render_plain_text(blocks, reader, buttons=False, markup=_FALLBACK), limits.FALLBACK)
+    return truncate_mrkdwn(
+        render_plain_text(blocks, locale, buttons=False, markup=_FALLBACK), limits.MAX_FALLBACK_LENGTH
+    )
 
 
-def notice(view: MessageContent) -> str:
+def render_notification_text(content: MessageContent) -> str:
     """Render the line that appears in notifications and that screen readers read first."""
-    return shortened(render_notification(view, _FALLBACK), limits.FALLBACK) or "…"
+    return truncate_mrkdwn(render_notification(content, _FALLBACK), limits.MAX_FALLBACK_LENGTH) or "…"
 
 
-def plain_text(words: LazyText, reader: UserLocale, most: int) -> Json:
-    """Render text as a one-line `plain_text` object of at most `max_length` characters."""
-    return _unmarked(truncate(_one_line(format_text(words, reader, _PLAIN)), most))
+def render_text_object(text: LazyText, locale: UserLocale, max_length: int) -> Json:
+    """Render text as a one-line `render_text_object` object of at most `max_length` characters."""
+    return _make_plain_text(truncate_text(_join_lines(format_text(text, locale, _PLAIN)), max_length))
 
 
-def _unmarked(text: str) -> Json:
+def _make_plain_text(text: str) -> Json:
     return {"type": "plain_text", "text": text or "…", "emoji": False}
 
 
-def mrkdwn(text: str) -> Json:
+def make_mrkdwn(text: str) -> Json:
     """Build a `mrkdwn` text object with `verbatim` set, so that Slack does not link names in it."""
     return {"type": "mrkdwn", "text": text, "verbatim": True}
 
 
-def section(text: str) -> Json:
+def make_section(text: str) -> Json:
     """Build a section block from `mrkdwn` text."""
-    return {"type": "section", "text": mrkdwn(text)}
+    return {"type": "section", "text": make_mrkdwn(text)}
 
 
-def _context(text: str) -> Json:
-    return {"type": "context", "elements": [mrkdwn(text)]}
+def _make_context(text: str) -> Json:
+    return {"type": "context", "elements": [make_mrkdwn(text)]}
 
 
-def words_in(words: LazyText, reader: UserLocale) -> str:
+def format_mrkdwn(text: LazyText, locale: UserLocale) -> str:
     """Translate and format lazy text as `mrkdwn`."""
-    return format_text(words, reader, _MARKUP)
+    return format_text(text, locale, _MARKUP)
 
 
 # Blocks
 
 
-def parts_of(blocks: Iterable[Block], reader: UserLocale, *, charts: int = 0, tables: int = 0) -> list[Json]:
+def render_blocks(
+    blocks: Iterable[Block], locale: UserLocale, *, max_charts: int = 0, max_tables: int = 0
+) -> list[Json]:
     """Convert Convenor's blocks to Block Kit blocks, without limiting the size of the message.
 
     Buttons join the row of a select menu directly above them. Charts and tables beyond `max_charts` and
@@ -141,74 +149,82 @@ def parts_of(blocks: Iterable[Block], reader: UserLocale, *, charts: int = 0, ta
     action_numbers = iter(range(10_000))
     slack_blocks: list[Json] = []
     for block in to_chat_blocks(blocks):
-        if charts and isinstance(block, Breakdown) and (chart := _chart(block, reader)):
+        if max_charts and isinstance(block, Breakdown) and (chart := _render_chart(block, locale)):
             slack_blocks.append(chart)
-            charts -= 1
+            max_charts -= 1
             continue
-        if tables and isinstance(block, Table) and (table := _table(block, reader)):
+        if max_tables and isinstance(block, Table) and (table := _render_table(block, locale)):
             slack_blocks.append(table)
-            tables -= 1
+            max_tables -= 1
             continue
-        for part in _parts(block, reader, action_numbers):
+        for part in _render_block(block, locale, action_numbers):
             previous_row = slack_blocks[-1].get("elements", []) if slack_blocks else []
-            if isinstance(block, ButtonRow) and _has_room(previous_row, part["elements"]):
+            if isinstance(block, ButtonRow) and _fits_beside_menu(previous_row, part["elements"]):
                 previous_row += part["elements"]
             else:
                 slack_blocks.append(part)
     return slack_blocks
 
 
-def _has_room(above: Sequence[Json], buttons: Sequence[Json]) -> bool:
+def _fits_beside_menu(row: Sequence[Json], buttons: Sequence[Json]) -> bool:
     """Return whether the row ends with a select menu and has space for the buttons."""
-    is_menu = bool(above) and above[-1]["type"] == "static_select"
-    return is_menu and len(above) + len(buttons) <= limits.ROW
+    is_menu = bool(row) and row[-1]["type"] == "static_select"
+    return is_menu and len(row) + len(buttons) <= limits.MAX_BUTTONS_PER_ROW
 
 
-def _parts(block: InChat, reader: UserLocale, numbers: Iterator[int]) -> Iterator[Json]:
+def _render_block(block: ChatBlock, locale: UserLocale, action_numbers: Iterator[int]) -> Iterator[Json]:
     def format_line(lazy_text: LazyText) -> str:
-        return _one_line(words_in(lazy_text, reader))
+        return _join_lines(format_mrkdwn(lazy_text, locale))
 
     match block:
         case Heading():
-            yield from _heading(block, reader)
+            yield from _render_heading(block, locale)
         case Paragraph():
-            yield from sections(words_in(block.text, reader))
+            yield from split_into_sections(format_mrkdwn(block.text, locale))
         case Footnote():
-            yield from map(_context, _split(format_line(Text("{text} {id}", text=block.text, id=block.id))))
+            yield from map(
+                _make_context,
+                _split_text(format_line(Text("{text} {id}", text=block.text, id=block.short_id))),
+            )
         case StatusLine():
-            yield from sections(words_in(block.marked, reader))
+            yield from split_into_sections(format_mrkdwn(block.line_with_symbol, locale))
         case FieldList() | Breakdown() | Table():
-            yield from sections("\n".join(rows(block, format_line)))
-        case Quote(copied=True):
-            yield from (section(f"```{part}```") for part in _split(to_copy(block, reader), COPIED))
+            yield from split_into_sections("\n".join(render_rows(block, format_line)))
+        case Quote(is_copyable=True):
+            yield from (
+                make_section(f"```{part}```")
+                for part in _split_text(format_copyable_text(block, locale), MAX_CODE_BLOCK_LENGTH)
+            )
         case Quote():
-            text = words_in(quoted(block), reader)
-            yield from sections("\n".join(f"> {quoted_line}" for quoted_line in text.split("\n")))
+            text = format_mrkdwn(format_quote(block), locale)
+            yield from split_into_sections("\n".join(f"> {quoted_line}" for quoted_line in text.split("\n")))
         case Divider():
             yield {"type": "divider"}
         case ButtonRow():
-            yield from _buttons(block.buttons, reader, numbers)
+            yield from _render_buttons(block.buttons, locale, action_numbers)
         case Select():
-            yield from _select(block, reader, numbers)
+            yield from _render_select(block, locale, action_numbers)
         case _:
             assert_never(block)
 
 
-def _chart(block: Breakdown, reader: UserLocale) -> Json | None:
+def _render_chart(block: Breakdown, locale: UserLocale) -> Json | None:
     """Render a breakdown as a bar chart, omitting options without votes. Return None if it is unsuitable."""
-    used_parts = [part for part in range(len(block.parts)) if any(counts[part] for _, counts in block.rows)]
+    used_parts = [
+        part for part in range(len(block.categories)) if any(counts[part] for _, counts in block.rows)
+    ]
     if (
-        len(block.parts) < 2
-        or not 0 < len(used_parts) <= limits.SERIES
-        or len(block.rows) > limits.CATEGORIES
+        len(block.categories) < 2
+        or not 0 < len(used_parts) <= limits.MAX_CHART_SERIES
+        or len(block.rows) > limits.MAX_CHART_CATEGORIES
     ):
         return None
 
     def format_label(text: LazyText) -> str:
-        return truncate(_one_line(format_text(text, reader, _PLAIN)), limits.CHART_LABEL)
+        return truncate_text(_join_lines(format_text(text, locale, _PLAIN)), limits.MAX_CHART_LABEL_LENGTH)
 
     rows = disambiguate_labels([label for label, _ in block.rows], format_label)
-    names = disambiguate_labels([block.parts[part] for part in used_parts], format_label)
+    names = disambiguate_labels([block.categories[part] for part in used_parts], format_label)
     series = [
         {
             "name": name,
@@ -220,71 +236,78 @@ def _chart(block: Breakdown, reader: UserLocale) -> Json | None:
         for name, part in zip(names, used_parts, strict=True)
     ]
     chart = {"type": "bar", "series": series, "axis_config": {"categories": rows}}
-    title = plain_text(Text("By stakeholder group"), reader, limits.CHART_TITLE)["text"]
-    return {"type": CHART, "title": title, "chart": chart}
+    title = render_text_object(Text("By stakeholder group"), locale, limits.MAX_CHART_TITLE_LENGTH)["text"]
+    return {"type": CHART_BLOCK_TYPE, "title": title, "chart": chart}
 
 
-def _table(block: Table, reader: UserLocale) -> Json | None:
+def _render_table(block: Table, locale: UserLocale) -> Json | None:
     """Render a table block, or return None if it would exceed Slack's limits."""
 
     def format_cell(cell: LazyText) -> str:
-        return _one_line(format_text(cell, reader, _PLAIN))
+        return _join_lines(format_text(cell, locale, _PLAIN))
 
-    block = without_empty_columns(block, format_cell)
+    block = drop_empty_columns(block, format_cell)
     rows = [
         [{"type": "raw_text", "text": format_cell(cell) or "–"} for cell in row]
-        for row in (block.head, *block.rows)
+        for row in (block.header, *block.rows)
     ]
-    columns = len(block.head)
-    table = {"type": TABLE, "rows": rows, "column_settings": [{"is_wrapped": True}] * columns}
-    fits = len(rows) <= limits.TABLE_ROWS and columns <= limits.TABLE_COLUMNS
-    return table if fits and length_of(table) <= limits.TABLE else None
+    columns = len(block.header)
+    table = {"type": TABLE_BLOCK_TYPE, "rows": rows, "column_settings": [{"is_wrapped": True}] * columns}
+    fits = len(rows) <= limits.MAX_TABLE_ROWS and columns <= limits.MAX_TABLE_COLUMNS
+    return table if fits and count_block_chars(table) <= limits.MAX_TABLE_LENGTH else None
 
 
-def to_copy(quote: Quote, reader: UserLocale) -> str:
+def format_copyable_text(quote: Quote, locale: UserLocale) -> str:
     """Format a quote as plain text for copying, replacing any code fences in it."""
-    return format_text(quote.text, reader, _PLAIN).replace("```", "'''")
+    return format_text(quote.text, locale, _PLAIN).replace("```", "'''")
 
 
-def _heading(block: Heading, reader: UserLocale) -> Iterator[Json]:
-    formatted = _one_line(words_in(block.text, reader))
-    text = _one_line(format_text(block.text, reader, _PLAIN))
+def _render_heading(block: Heading, locale: UserLocale) -> Iterator[Json]:
+    formatted = _join_lines(format_mrkdwn(block.text, locale))
+    text = _join_lines(format_text(block.text, locale, _PLAIN))
     # A header block cannot show mentions or dates, and only suits a line or two.
-    if len(text) <= limits.HEADER and "<" not in formatted:
-        yield {"type": "header", "text": _unmarked(text)}
+    if len(text) <= limits.MAX_HEADER_LENGTH and "<" not in formatted:
+        yield {"type": "header", "text": _make_plain_text(text)}
     else:
-        yield from sections(_MARKUP.bold(formatted))
+        yield from split_into_sections(_MARKUP.render_bold(formatted))
 
 
-def _buttons(buttons: Iterable[Button], reader: UserLocale, numbers: Iterator[int]) -> Iterator[Json]:
+def _render_buttons(
+    buttons: Iterable[Button], locale: UserLocale, action_numbers: Iterator[int]
+) -> Iterator[Json]:
     elements = [
-        _button(button, reader, next(numbers))
+        _render_button(button, locale, next(action_numbers))
         for button in buttons
-        if button.to is None or button.to.channel.platform == PLATFORM
+        if button.link_target is None or button.link_target.channel.platform == PLATFORM
     ]
-    for start in range(0, len(elements), limits.ROW):
-        yield {"type": "actions", "elements": elements[start : start + limits.ROW]}
+    for start in range(0, len(elements), limits.MAX_BUTTONS_PER_ROW):
+        yield {"type": "actions", "elements": elements[start : start + limits.MAX_BUTTONS_PER_ROW]}
 
 
-def _button(button: Button, reader: UserLocale, number: int) -> Json:
-    if button.to is not None:
-        text = plain_text(button.label, reader, limits.LABEL)
-        return {"type": "button", "action_id": f"{LEADS}:{number}", "text": text, "url": address(button.to)}
+def _render_button(button: Button, locale: UserLocale, number: int) -> Json:
+    if button.link_target is not None:
+        text = render_text_object(button.label, locale, limits.MAX_LABEL_LENGTH)
+        return {
+            "type": "button",
+            "action_id": f"{LINK_ACTION_PREFIX}:{number}",
+            "text": text,
+            "url": format_message_url(button.link_target),
+        }
     element: Json = {
         "type": "button",
-        "action_id": f"{PRESS}:{number}",
-        "text": plain_text(button.label, reader, limits.LABEL),
+        "action_id": f"{BUTTON_ACTION_PREFIX}:{number}",
+        "text": render_text_object(button.label, locale, limits.MAX_LABEL_LENGTH),
         "value": encode_payload(button.path, button.values),
     }
     if button.style is not ButtonStyle.PLAIN:
         element["style"] = button.style.value
-    if button.about is not None:
-        label = Text("{label} {about}", label=Text("{label}:", label=button.label), about=button.about)
-        element["accessibility_label"] = plain_text(label, reader, limits.LABEL)["text"]
+    if button.subject is not None:
+        label = Text("{label} {about}", label=Text("{label}:", label=button.label), about=button.subject)
+        element["accessibility_label"] = render_text_object(label, locale, limits.MAX_LABEL_LENGTH)["text"]
     return element
 
 
-def _select(select: Select, reader: UserLocale, numbers: Iterator[int]) -> Iterator[Json]:
+def _render_select(select: Select, locale: UserLocale, action_numbers: Iterator[int]) -> Iterator[Json]:
     """Render a select menu, or a button that opens a form if a menu is unsuitable.
 
     Slack's multi-select menus would send each selection separately.
@@ -292,25 +315,31 @@ def _select(select: Select, reader: UserLocale, numbers: Iterator[int]) -> Itera
     values = [option.value for option in select.options]
     if not values:
         return
-    fits = len(values) <= limits.OPTIONS and all(0 < len(value) <= limits.OPTION_VALUE for value in values)
-    if select.most > 1 or not fits or len(set(values)) < len(values):
-        yield from _buttons((select.asking,), reader, numbers)
+    fits = len(values) <= limits.MAX_OPTIONS and all(
+        0 < len(value) <= limits.MAX_OPTION_VALUE_LENGTH for value in values
+    )
+    if select.max_selected > 1 or not fits or len(set(values)) < len(values):
+        yield from _render_buttons((select.form_button,), locale, action_numbers)
         return
 
     def format_label(text: LazyText) -> str:
-        return str(plain_text(text, reader, limits.LABEL)["text"])
+        return str(render_text_object(text, locale, limits.MAX_LABEL_LENGTH)["text"])
 
     labels = disambiguate_labels([option.label for option in select.options], format_label)
     payload = encode_payload(select.path, select.values, select.param)
     element: Json = {
         "type": "static_select",
-        "action_id": f"{PICK}:{next(numbers)}:{payload}",
-        "placeholder": plain_text(select.label, reader, limits.PLACEHOLDER),
+        "action_id": f"{SELECT_ACTION_PREFIX}:{next(action_numbers)}:{payload}",
+        "placeholder": render_text_object(select.label, locale, limits.MAX_PLACEHOLDER_LENGTH),
         "options": [
             {
-                "text": _unmarked(label),
+                "text": _make_plain_text(label),
                 "value": option.value,
-                **({"description": plain_text(option.about, reader, limits.LABEL)} if option.about else {}),
+                **(
+                    {"description": render_text_object(option.description, locale, limits.MAX_LABEL_LENGTH)}
+                    if option.description
+                    else {}
+                ),
             }
             for option, label in zip(select.options, labels, strict=True)
         ],
@@ -321,16 +350,16 @@ def _select(select: Select, reader: UserLocale, numbers: Iterator[int]) -> Itera
 # Size limits
 
 
-def sections(text: str) -> Iterator[Json]:
+def split_into_sections(text: str) -> Iterator[Json]:
     """Yield section blocks for `mrkdwn` text, splitting it where it exceeds the section limit."""
-    return map(section, _split(text))
+    return map(make_section, _split_text(text))
 
 
-def _split(text: str, most: int = limits.SECTION) -> Iterator[str]:
+def _split_text(text: str, max_length: int = limits.MAX_SECTION_LENGTH) -> Iterator[str]:
     """Split text into non-empty parts of at most `max_length` characters."""
     rest = text.strip("\n")
-    while len(rest) > most:
-        index = _break(rest, most)
+    while len(rest) > max_length:
+        index = _find_break(rest, max_length)
         if part := rest[:index].rstrip():
             yield part
         rest = rest[index:].lstrip()
@@ -338,55 +367,61 @@ def _split(text: str, most: int = limits.SECTION) -> Iterator[str]:
         yield rest
 
 
-def _break(text: str, most: int) -> int:
+def _find_break(text: str, max_length: int) -> int:
     """Return the index at which to split: preferably after a paragraph, then a line, then a word."""
     limit = next(
-        (match.start() for match in _WHOLE.finditer(text) if match.start() < most < match.end()), most
+        (match.start() for match in _UNBREAKABLE.finditer(text) if match.start() < max_length < match.end()),
+        max_length,
     )
     for separator in ("\n\n", "\n", " "):
-        index = text.rfind(separator, most // 2, limit)
-        if index > 0 and not any(match.start() < index < match.end() for match in _WHOLE.finditer(text)):
+        index = text.rfind(separator, max_length // 2, limit)
+        if index > 0 and not any(
+            match.start() < index < match.end() for match in _UNBREAKABLE.finditer(text)
+        ):
             return index
-    return limit or most
+    return limit or max_length
 
 
-def cut_to_fit(made: list[Json], reader: UserLocale) -> list[Json]:
+def truncate_blocks(slack_blocks: list[Json], locale: UserLocale) -> list[Json]:
     """Truncate Block Kit blocks to fit one message, keeping the buttons."""
-    made = join_sections(made)
-    return made if fits_in_message(made) else _cut(made, reader)
+    slack_blocks = join_sections(slack_blocks)
+    return slack_blocks if fits_in_message(slack_blocks) else _drop_overflow(slack_blocks, locale)
 
 
-def _cut(made: list[Json], reader: UserLocale) -> list[Json]:
-    actions = [block for block in made if block["type"] == "actions"][: limits.BLOCKS // 2]
-    rest = [block for block in made if block["type"] != "actions"]
-    truncation_notice = section(words_in(_MORE, reader))
-    chars_left, kept = limits.ALL_TEXT - length_of(truncation_notice), []
-    for block in rest[: limits.BLOCKS - len(actions) - 1]:
-        chars_left -= length_of(block)
+def _drop_overflow(slack_blocks: list[Json], locale: UserLocale) -> list[Json]:
+    actions = [block for block in slack_blocks if block["type"] == "actions"][: limits.MAX_BLOCKS // 2]
+    rest = [block for block in slack_blocks if block["type"] != "actions"]
+    truncation_notice = make_section(format_mrkdwn(_TRUNCATED, locale))
+    chars_left, kept = limits.MAX_MESSAGE_LENGTH - count_block_chars(truncation_notice), []
+    for block in rest[: limits.MAX_BLOCKS - len(actions) - 1]:
+        chars_left -= count_block_chars(block)
         if chars_left < 0:
             break
         kept.append(block)
     return [*kept, *([truncation_notice] if len(kept) < len(rest) else []), *actions]
 
 
-def join_sections(made: list[Json]) -> list[Json]:
+def join_sections(slack_blocks: list[Json]) -> list[Json]:
     """Merge adjacent sections if there are more blocks than a message allows."""
-    return made if len(made) <= limits.BLOCKS else list(_joined(made))
+    return slack_blocks if len(slack_blocks) <= limits.MAX_BLOCKS else list(_merge_sections(slack_blocks))
 
 
-def fits_in_message(made: Sequence[Json]) -> bool:
+def fits_in_message(slack_blocks: Sequence[Json]) -> bool:
     """Return whether the blocks are within a message's limits on block count and text length."""
-    return len(made) <= limits.BLOCKS and sum(map(length_of, made)) <= limits.ALL_TEXT
+    return (
+        len(slack_blocks) <= limits.MAX_BLOCKS
+        and sum(map(count_block_chars, slack_blocks)) <= limits.MAX_MESSAGE_LENGTH
+    )
 
 
-def _joined(made: Iterable[Json]) -> Iterator[Json]:
+def _merge_sections(slack_blocks: Iterable[Json]) -> Iterator[Json]:
     """Merge adjacent sections as long as the result fits in one section."""
     previous: Json | None = None
-    for block in made:
+    for block in slack_blocks:
         if previous is not None:
-            merged = f"{text_of(previous)}\n\n{text_of(block)}"
-            if block["type"] == previous["type"] == "section" and len(merged) <= limits.SECTION:
-                previous = section(merged)
+            merged = f"{get_block_text(previous)}\n\n{get_block_text(block)}"
+            if block["type"] == previous["type"] == "section" and len(merged) <= limits.MAX_SECTION_LENGTH:
+                previous = make_section(merged)
                 continue
             yield previous
         previous = block
@@ -394,26 +429,26 @@ def _joined(made: Iterable[Json]) -> Iterator[Json]:
         yield previous
 
 
-def text_of(block: Json) -> str:
+def get_block_text(block: Json) -> str:
     """Return the text of a Block Kit block, or "" if it has none."""
-    if block["type"] == TABLE:
+    if block["type"] == TABLE_BLOCK_TYPE:
         return "\n".join(" ".join(cell["text"] for cell in row) for row in block["rows"])
     text = block["elements"][0] if block["type"] == "context" else block.get("text")
     return str(text["text"]) if text else ""
 
 
-def length_of(block: Json) -> int:
+def count_block_chars(block: Json) -> int:
     """Return the number of characters in a Block Kit block's text."""
-    return len(text_of(block))
+    return len(get_block_text(block))
 
 
-def shortened(text: str, most: int) -> str:
+def truncate_mrkdwn(text: str, max_length: int) -> str:
     """Truncate `mrkdwn` text with an ellipsis, avoiding cuts inside links, entities and code."""
-    if len(text) <= most:
+    if len(text) <= max_length:
         return text
-    index = _break(text, most - 2)
+    index = _find_break(text, max_length - 2)
     return f"{text[:index].rstrip()}\n…"
 
 
-def _one_line(text: str) -> str:
-    return (_BLANKS.sub(" ", text) if "\n" in text else text).strip()
+def _join_lines(text: str) -> str:
+    return (_LINE_BREAK.sub(" ", text) if "\n" in text else text).strip()

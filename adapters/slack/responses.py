@@ -15,34 +15,40 @@ from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.webhook import WebhookResponse
 
 from adapters.common.errors import log_error, render_error_notice
-from adapters.slack.errors import API_ERRORS, CAUSED_BY_PEOPLE, TOO_LATE, get_error_code, retry_after
-from adapters.slack.interaction import Interaction
-from adapters.slack.modals import Origin, answer_view, form_view
-from adapters.slack.rendering import Json, Rendered, render
-from adapters.slack.workspaces import NotInstalledError, Workspaces
+from adapters.slack.errors import (
+    API_ERRORS,
+    EXPECTED_CODES,
+    EXPIRED_TRIGGER_CODES,
+    find_retry_after,
+    get_error_code,
+)
+from adapters.slack.interaction import SlackInteraction
+from adapters.slack.modals import ModalOrigin, render_form_modal, render_reply_modal
+from adapters.slack.rendering import Json, RenderedMessage, render_message
+from adapters.slack.workspaces import NotInstalledError, WorkspaceRegistry
 from bot.blocks import Block, Button, ButtonRow, Paragraph
-from bot.framework.buttons import EDIT
-from bot.framework.error_replies import fault_reply
+from bot.framework.buttons import EDIT_PATH
+from bot.framework.error_replies import render_internal_error
 from bot.frozen import frozen
-from bot.i18n import LazyText, Text, verbatim
+from bot.i18n import LazyText, Text, verbatim_text
 from bot.models.interactions import Form, UserLocale
 from bot.ports import UnavailableError
 
 log = logging.getLogger(__name__)
 
-PATIENCE = 2.0
+ACK_TIMEOUT_SECONDS = 2.0
 """How long an acknowledgement waits for the engine. Slack's own deadline is three seconds."""
-_TRIES = 4
-_LONGEST = 60.0
+_MAX_ATTEMPTS = 4
+_MAX_RETRY_AFTER_SECONDS = 60.0
 """The longest rate limit that a reply waits for."""
-HOME_BLOCKS = 100
-NOT_HERE = "Convenor is not installed in your workspace, so it can do nothing for you here."
+MAX_HOME_BLOCKS = 100
+NOT_INSTALLED_TEXT = "Convenor is not installed in your workspace, so it can do nothing for you here."
 """The reply to a user in a shared channel whose own workspace has not installed the app."""
-_IN_CHANNEL = Text("The table is in the channel. Only you see it.")
-_IN_MESSAGES = Text("The table is in your messages from Convenor.")
+_TABLE_IN_CHANNEL = Text("The table is in the channel. Only you see it.")
+_TABLE_IN_MESSAGES = Text("The table is in your messages from Convenor.")
 
 
-class _Refused(SlackClientError):
+class _ResponseUrlError(SlackClientError):
     """The rejection of a message that was sent to a response URL."""
 
     def __init__(self, response: WebhookResponse) -> None:
@@ -64,44 +70,48 @@ class _Failure:
 class Responder:
     """The sender of replies and modals that only the requesting user sees."""
 
-    def __init__(self, workspaces: Workspaces, patience: float = PATIENCE) -> None:
-        self.patience = patience
+    def __init__(
+        self, workspaces: WorkspaceRegistry, ack_timeout_seconds: float = ACK_TIMEOUT_SECONDS
+    ) -> None:
+        self.ack_timeout_seconds = ack_timeout_seconds
         self._workspaces = workspaces
-        self._expected: dict[str, asyncio.Future[Rendered | None]] = {}
+        self._pending_acks: dict[str, asyncio.Future[RenderedMessage | None]] = {}
 
-    async def in_time(self, interaction: Interaction) -> Rendered | None:
+    async def wait_for_reply(self, interaction: SlackInteraction) -> RenderedMessage | None:
         """Wait for the reply to a slash command, so that it can be sent with the acknowledgement.
 
         Return None if the reply is not ready in time or opens a modal.
         """
         loop = asyncio.get_running_loop()
-        future: asyncio.Future[Rendered | None] = loop.create_future()
-        self._expected[interaction.id] = future
-        timer = loop.call_later(self.patience, self.release, interaction.id, future)
+        future: asyncio.Future[RenderedMessage | None] = loop.create_future()
+        self._pending_acks[interaction.id] = future
+        timer = loop.call_later(self.ack_timeout_seconds, self.release_ack, interaction.id, future)
         try:
             return await future
         finally:
             timer.cancel()
-            self.release(interaction.id, future)
+            self.release_ack(interaction.id, future)
 
-    def release(self, id: str, expected: asyncio.Future[Rendered | None] | None = None) -> None:
+    def release_ack(
+        self, interaction_id: str, future: asyncio.Future[RenderedMessage | None] | None = None
+    ) -> None:
         """Let a pending acknowledgement proceed without a reply.
 
         If `future` is given, only that waiter is released, because a redelivery of the same request has its own.
         """
-        current = self._expected.get(id)
-        if expected is None or current is expected:
-            expected = self._expected.pop(id, None)
-        if expected is not None and not expected.done():
-            expected.set_result(None)
+        current = self._pending_acks.get(interaction_id)
+        if future is None or current is future:
+            future = self._pending_acks.pop(interaction_id, None)
+        if future is not None and not future.done():
+            future.set_result(None)
 
-    async def tell(
+    async def send_reply(
         self,
-        interaction: Interaction,
+        interaction: SlackInteraction,
         blocks: Sequence[Block],
-        reader: UserLocale,
-        rendered: Rendered | None = None,
-        window: LazyText | None = None,
+        locale: UserLocale,
+        rendered: RenderedMessage | None = None,
+        modal_title: LazyText | None = None,
     ) -> None:
         """Show a reply that only the user can see.
 
@@ -113,120 +123,139 @@ class Responder:
             modal_title: If given, the reply opens in a modal with this title. A reply with a table is
                 always sent as a message, because modals cannot show tables.
         """
-        rendered = rendered or render(blocks, reader)
+        rendered = rendered or render_message(blocks, locale)
         if rendered.has_table:
-            window = None
-            blocks = (Paragraph(_IN_MESSAGES if interaction.where.is_private else _IN_CHANNEL),)
-        future = self._expected.pop(interaction.id, None)
+            modal_title = None
+            blocks = (
+                Paragraph(_TABLE_IN_MESSAGES if interaction.channel_ref.is_private else _TABLE_IN_CHANNEL),
+            )
+        future = self._pending_acks.pop(interaction.id, None)
         if future is not None and not future.done():
-            future.set_result(None if window else rendered)
-            if not window:
+            future.set_result(None if modal_title else rendered)
+            if not modal_title:
                 return
-        client = await self._client(interaction)
+        client = await self._find_client(interaction)
         if client is None:
             return
-        if interaction.view or (interaction.trigger and (window or interaction.home)):
-            view = answer_view(blocks, reader, origin_of(interaction), window)
-            if not await _call(**_showing(client, interaction), view=view) and not rendered.has_table:
+        if interaction.view_id or (interaction.trigger_id and (modal_title or interaction.from_home_tab)):
+            view = render_reply_modal(blocks, locale, make_modal_origin(interaction), modal_title)
+            if (
+                not await _call_and_log(**_make_modal_call(client, interaction), view=view)
+                and not rendered.has_table
+            ):
                 return
-        failure = await self._send(client, interaction, rendered)
+        failure = await self._send_private_message(client, interaction, rendered)
         # Slack may have rejected only this content, so try a short error notice.
         if failure and failure.reference:
-            failure = await self._send(
-                client, interaction, render((render_error_notice(failure.reference),), reader)
+            failure = await self._send_private_message(
+                client, interaction, render_message((render_error_notice(failure.reference),), locale)
             )
         if failure:
             log.error("an answer could not be delivered", extra={"action": "answer_undelivered"})
 
-    async def _send(
-        self, client: AsyncWebClient, interaction: Interaction, rendered: Rendered
+    async def _send_private_message(
+        self, client: AsyncWebClient, interaction: SlackInteraction, rendered: RenderedMessage
     ) -> _Failure | None:
         """Send a message by response URL, as an ephemeral message or as a direct message, whichever works first."""
         message: dict[str, Any] = {"text": rendered.text, "blocks": rendered.blocks}
         if interaction.response_url:
-            options = {"response_type": "ephemeral", "replace_original": interaction.private}
-            if not await _call(self._post, url=interaction.response_url, **options, **message):
+            options = {"response_type": "ephemeral", "replace_original": interaction.is_ephemeral}
+            if not await _call_and_log(
+                self._post_to_response_url, url=interaction.response_url, **options, **message
+            ):
                 return None
-        if not interaction.where.is_private:
-            thread = {"thread_ts": interaction.thread} if interaction.thread else {}
+        if not interaction.channel_ref.is_private:
+            thread = {"thread_ts": interaction.thread_ts} if interaction.thread_ts else {}
             recipient = {"channel": interaction.channel, "user": interaction.user}
-            if not await _call(client.chat_postEphemeral, **recipient, **thread, **message):
+            if not await _call_and_log(client.chat_postEphemeral, **recipient, **thread, **message):
                 return None
-        return await _call(client.chat_postMessage, channel=interaction.user, **message)
+        return await _call_and_log(client.chat_postMessage, channel=interaction.user, **message)
 
-    async def ask(self, interaction: Interaction, form: Form) -> None:
+    async def open_form(self, interaction: SlackInteraction, form: Form) -> None:
         """Open a form in a modal. If that fails or is not possible, send a button that opens it."""
-        self.release(interaction.id)
-        client = await self._client(interaction)
+        self.release_ack(interaction.id)
+        client = await self._find_client(interaction)
         if client is None:
             return
-        modal_call = _showing(client, interaction)
+        modal_call = _make_modal_call(client, interaction)
         failure: _Failure | None = _Failure("")  # A mention has no trigger id, so it cannot open a modal.
-        if interaction.view or interaction.trigger:
-            origin = origin_of(interaction, form)
-            error = await _attempt(**modal_call, view=form_view(form, origin))
+        if interaction.view_id or interaction.trigger_id:
+            origin = make_modal_origin(interaction, form)
+            error = await _call_with_retries(**modal_call, view=render_form_modal(form, origin))
             if error and any(field.accounts for field in form.fields):
                 # Slack rejects some users as the initial value of a select, so fall back to text inputs.
-                error = await _attempt(**modal_call, view=form_view(form, origin, plainly=True))
-            failure = _logged(modal_call["call"].__name__, error) if error else None
+                error = await _call_with_retries(
+                    **modal_call, view=render_form_modal(form, origin, users_as_text=True)
+                )
+            failure = _log_failure(modal_call["call"].__name__, error) if error else None
         if failure is None:
             return
-        explanation: Sequence[Block] = (Paragraph(form.question or form.title),)
+        explanation: Sequence[Block] = (Paragraph(form.subtitle or form.title),)
         label = Text("Open again")
-        if failure.code in TOO_LATE:
+        if failure.code in EXPIRED_TRIGGER_CODES:
             explanation = (Paragraph(Text("That took too long.")),)
         elif failure.reference:
-            explanation = fault_reply(failure.reference, form.reader).blocks
+            explanation = render_internal_error(failure.reference, form.locale).blocks
         else:
             label = Text("Open the form")
-        button = Button(label, EDIT, (("draft", form.draft),))
-        await self.tell(interaction, (*explanation, ButtonRow((button,))), form.reader)
+        button = Button(label, EDIT_PATH, (("draft", form.draft),))
+        await self.send_reply(interaction, (*explanation, ButtonRow((button,))), form.locale)
 
-    async def refuse(self, response_url: str) -> None:
+    async def send_not_installed(self, response_url: str) -> None:
         """Tell a user that the app is not installed in their workspace."""
-        await self.respond(response_url, render((Paragraph(verbatim(NOT_HERE)),), UserLocale()))
+        await self.send_to_response_url(
+            response_url, render_message((Paragraph(verbatim_text(NOT_INSTALLED_TEXT)),), UserLocale())
+        )
 
-    async def respond(self, response_url: str, rendered: Rendered) -> None:
+    async def send_to_response_url(self, response_url: str, rendered: RenderedMessage) -> None:
         """Send an ephemeral message to a response URL, which needs no token. An empty URL is ignored."""
         if response_url:
             options = {"response_type": "ephemeral", "replace_original": False}
-            await _call(self._post, url=response_url, **options, text=rendered.text, blocks=rendered.blocks)
+            await _call_and_log(
+                self._post_to_response_url,
+                url=response_url,
+                **options,
+                text=rendered.text,
+                blocks=rendered.blocks,
+            )
 
-    async def update(self, interaction: Interaction, view: Json) -> bool:
+    async def update_modal(self, interaction: SlackInteraction, view: Json) -> bool:
         """Replace the view of the interaction's open modal, and return whether that succeeded."""
-        client = await self._client(interaction)
-        return client is not None and not await _call(
-            client.views_update, view_id=interaction.view, view=view
+        client = await self._find_client(interaction)
+        return client is not None and not await _call_and_log(
+            client.views_update, view_id=interaction.view_id, view=view
         )
 
-    async def home(self, interaction: Interaction, rendered: Rendered) -> None:
+    async def publish_home_tab(self, interaction: SlackInteraction, rendered: RenderedMessage) -> None:
         """Publish a message's blocks on the user's Home tab."""
-        client = await self._client(interaction)
+        client = await self._find_client(interaction)
         if client is not None:
-            view = {"type": "home", "blocks": rendered.blocks[:HOME_BLOCKS]}
-            await _call(client.views_publish, user_id=interaction.user, view=view)
+            view = {"type": "home", "blocks": rendered.blocks[:MAX_HOME_BLOCKS]}
+            await _call_and_log(client.views_publish, user_id=interaction.user, view=view)
 
-    async def permalink(self, interaction: Interaction) -> str:
+    async def fetch_permalink(self, interaction: SlackInteraction) -> str:
         """Return the permalink of the interaction's message, or "" if Slack does not provide it."""
-        client = await self._client(interaction)
+        client = await self._find_client(interaction)
         if client is None:
             return ""
         try:
-            link = await client.chat_getPermalink(channel=interaction.channel, message_ts=interaction.message)
+            link = await client.chat_getPermalink(
+                channel=interaction.channel, message_ts=interaction.message_ts
+            )
         except API_ERRORS:
             return ""
         return str(link.get("permalink") or "")
 
-    async def _client(self, interaction: Interaction) -> AsyncWebClient | None:
+    async def _find_client(self, interaction: SlackInteraction) -> AsyncWebClient | None:
         try:
-            return await self._workspaces.client(interaction.team, retry=True)
+            return await self._workspaces.get_client(interaction.team, retry=True)
         except NotInstalledError:
             log.warning("no longer installed", extra={"action": "not_installed"})
         except UnavailableError as error:
             log.warning("no token can be looked up: %s", error, extra={"action": "store_unavailable"})
         return None
 
-    async def _post(self, url: str, **message: Any) -> None:
+    async def _post_to_response_url(self, url: str, **message: Any) -> None:
         """Post to a response URL, which works in any channel. Raise `_ResponseUrlError` on rejection."""
         async with self._workspaces.session.post(url, json=message) as response:
             # Slack can also reject a message with status 200: {"ok": false, "error": "…"}.
@@ -235,55 +264,62 @@ class Responder:
                 rejection = WebhookResponse(
                     url=url, status_code=response.status, body=body, headers=dict(response.headers)
                 )
-                raise _Refused(rejection)
+                raise _ResponseUrlError(rejection)
 
 
-def _showing(client: AsyncWebClient, interaction: Interaction) -> dict[str, Any]:
+def _make_modal_call(client: AsyncWebClient, interaction: SlackInteraction) -> dict[str, Any]:
     """Return the API method and arguments that update the open modal, or else open a new one."""
-    if interaction.view:
-        return {"call": client.views_update, "view_id": interaction.view}
-    return {"call": client.views_open, "trigger_id": interaction.trigger}
+    if interaction.view_id:
+        return {"call": client.views_update, "view_id": interaction.view_id}
+    return {"call": client.views_open, "trigger_id": interaction.trigger_id}
 
 
-async def _call(call: Any, **given: Any) -> _Failure | None:
+async def _call_and_log(call: Any, **kwargs: Any) -> _Failure | None:
     """Call a Slack method, and log and return the failure. Return None on success."""
-    error = await _attempt(call, **given)
-    return _logged(call.__name__, error) if error else None
+    error = await _call_with_retries(call, **kwargs)
+    return _log_failure(call.__name__, error) if error else None
 
 
-async def _attempt(call: Any, **given: Any) -> Exception | None:
+async def _call_with_retries(call: Any, **kwargs: Any) -> Exception | None:
     """Call a Slack method, retrying after rate limits. Return the final exception, or None on success."""
-    for attempts_left in reversed(range(_TRIES)):
+    for attempts_left in reversed(range(_MAX_ATTEMPTS)):
         try:
-            await call(**given)
+            await call(**kwargs)
             break
         except API_ERRORS as error:
-            delay = retry_after(error)
-            if not attempts_left or delay is None or delay > _LONGEST or "trigger_id" in given:
+            delay = find_retry_after(error)
+            if (
+                not attempts_left
+                or delay is None
+                or delay > _MAX_RETRY_AFTER_SECONDS
+                or "trigger_id" in kwargs
+            ):
                 return error
         await asyncio.sleep(delay)
     return None
 
 
-def _logged(method: str, fault: Exception) -> _Failure:
+def _log_failure(method: str, error: Exception) -> _Failure:
     """Log an expected failure at INFO level, and any other as an error with a reference."""
-    if isinstance(fault, _Refused):  # A response URL gives no reliable error code. The next method will.
-        log.info("Slack refuses a response URL: %s", fault, extra={"action": "slack_refused"})
+    if isinstance(
+        error, _ResponseUrlError
+    ):  # A response URL gives no reliable error code. The next method will.
+        log.info("Slack refuses a response URL: %s", error, extra={"action": "slack_refused"})
         return _Failure("")
-    code = get_error_code(fault)
-    message = f"Slack refuses {method}: {code or type(fault).__name__}"
-    if code in CAUSED_BY_PEOPLE:
+    code = get_error_code(error)
+    message = f"Slack refuses {method}: {code or type(error).__name__}"
+    if code in EXPECTED_CODES:
         log.info("%s", message, extra={"action": "slack_refused"})
         return _Failure(code)
     return _Failure(code, log_error(log, message, "slack_refused"))
 
 
-def origin_of(interaction: Interaction, form: Form | None = None) -> Origin:
+def make_modal_origin(interaction: SlackInteraction, form: Form | None = None) -> ModalOrigin:
     """Build the origin for a modal that is opened from an interaction, with the form's draft if any."""
-    return Origin(
-        str(interaction.where),
+    return ModalOrigin(
+        str(interaction.channel_ref),
         interaction.response_url,
-        home=interaction.home,
+        home=interaction.from_home_tab,
         name=interaction.channel_name,
         draft=form.draft if form else "",
         path=form.path if form else "",

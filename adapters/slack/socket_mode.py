@@ -20,73 +20,81 @@ from slack_sdk.socket_mode.request import SocketModeRequest
 from slack_sdk.socket_mode.response import SocketModeResponse
 from slack_sdk.web.async_client import AsyncWebClient
 
-from adapters.slack.errors import DENIED, get_error_code
-from adapters.slack.http_mode import BOLT_FAULTS
-from adapters.slack.workspaces import quiet
+from adapters.slack.errors import AUTH_CODES, get_error_code
+from adapters.slack.http_mode import BOLT_PAYLOAD_ERRORS
+from adapters.slack.workspaces import silent_logger
 from bot.ports import UnavailableError
 
 log = logging.getLogger(__name__)
 
-PING = 5.0
+PING_INTERVAL_SECONDS = 5.0
 """The interval between connection checks."""
-DEAF = 6
+MAX_FAILED_CHECKS = 6
 """The number of consecutive failed checks after which the connection is replaced."""
-BRIEF = 10.0
+MIN_STABLE_SECONDS = 10.0
 """Backoff starts after two consecutive connections that lasted less than this."""
-LONGEST = 20.0
-AT_START = 30.0
-_DENIED_PAUSE = 60.0
+MAX_BACKOFF_SECONDS = 20.0
+CONNECT_TIMEOUT_SECONDS = 30.0
+_AUTH_RETRY_SECONDS = 60.0
 """The delay before a rejected token is tried again."""
 
 
-class _Link(SocketModeClient):
+class _BackoffClient(SocketModeClient):
     """A Socket Mode client that backs off when Slack rejects or immediately closes its connections."""
 
     _opened_at = 0.0
-    _in_a_row = 0
+    _short_connections = 0
 
     async def issue_new_wss_url(self) -> str:
-        self._in_a_row = self._in_a_row + 1 if time.monotonic() - self._opened_at < BRIEF else 0
-        if self._in_a_row > 1:
+        self._short_connections = (
+            self._short_connections + 1 if time.monotonic() - self._opened_at < MIN_STABLE_SECONDS else 0
+        )
+        if self._short_connections > 1:
             # There are too many connections, or Socket Mode is off.
             log.warning("Slack ends the connection again and again", extra={"action": "socket_ended"})
-            await asyncio.sleep(min(2.0 ** (self._in_a_row - 1), LONGEST))
+            await asyncio.sleep(min(2.0 ** (self._short_connections - 1), MAX_BACKOFF_SECONDS))
         try:
             url = await super().issue_new_wss_url()
             self._opened_at = time.monotonic()
             return url
         except SlackApiError as error:
-            if (code := get_error_code(error)) in DENIED:
+            if (code := get_error_code(error)) in AUTH_CODES:
                 log.warning("Slack refuses SLACK_APP_TOKEN (%s)", code, extra={"action": "token_refused"})
-                await asyncio.sleep(_DENIED_PAUSE)
+                await asyncio.sleep(_AUTH_RETRY_SECONDS)
             raise
 
 
-class Socket:
+class SocketModeConnection:
     """A supervised Socket Mode connection that dispatches requests to a Bolt app."""
 
-    def __init__(self, app: AsyncApp, client: AsyncWebClient, token: str, pause: float = PING) -> None:
-        self._pause = pause
+    def __init__(
+        self,
+        app: AsyncApp,
+        client: AsyncWebClient,
+        app_token: str,
+        check_interval_seconds: float = PING_INTERVAL_SECONDS,
+    ) -> None:
+        self._check_interval_seconds = check_interval_seconds
         self._app = app
-        self._client = client
-        self._token = token
-        self._link: _Link | None = None
-        self._taken: object = None
+        self._web_client = client
+        self._app_token = app_token
+        self._connection: _BackoffClient | None = None
+        self._greeted_session: object = None
         """The session that received Slack's `hello`. Slack sends no requests before that."""
         self._hello = asyncio.Event()
 
-    async def connected(self) -> bool:
+    async def is_connected(self) -> bool:
         """Return whether the WebSocket is open and has received Slack's `hello`."""
-        connection = self._link
+        connection = self._connection
         return (
             connection is not None
-            and self._taken is connection.current_session
+            and self._greeted_session is connection.current_session
             and await connection.is_connected()
         )
 
-    async def trouble(self) -> str:
+    async def check_readiness(self) -> str:
         """Return the reason why the connection is not ready, or "" if it is ready."""
-        return "" if await self.connected() else "not connected"
+        return "" if await self.is_connected() else "not connected"
 
     async def open(self) -> None:
         """Connect and wait for Slack's `hello`.
@@ -95,7 +103,7 @@ class Socket:
             UnavailableError: No connection was established within the timeout.
         """
         try:
-            async with asyncio.timeout(AT_START):
+            async with asyncio.timeout(CONNECT_TIMEOUT_SECONDS):
                 await self._connect()
         except TimeoutError as error:
             await self.close()
@@ -104,50 +112,55 @@ class Socket:
                 " your app, and that this machine may open WebSocket connections."
             ) from error
 
-    async def watch(self) -> None:
+    async def run_watchdog(self) -> None:
         """Check the connection until cancelled, and replace it after repeated failures."""
         failed_checks = 0
         while True:
-            await asyncio.sleep(self._pause)
-            failed_checks = 0 if await self.connected() else failed_checks + 1
-            if failed_checks >= DEAF:
+            await asyncio.sleep(self._check_interval_seconds)
+            failed_checks = 0 if await self.is_connected() else failed_checks + 1
+            if failed_checks >= MAX_FAILED_CHECKS:
                 log.warning("Socket Mode is deaf; connecting anew", extra={"action": "socket_deaf"})
                 failed_checks = 0
                 await self.close()
                 try:
-                    async with asyncio.timeout(AT_START):
+                    async with asyncio.timeout(CONNECT_TIMEOUT_SECONDS):
                         await self._connect()
                 except TimeoutError:
                     log.warning("Slack cannot be reached", extra={"action": "socket_unreachable"})
 
     async def close(self) -> None:
         """Close the connection if it is open."""
-        connection, self._link = self._link, None
+        connection, self._connection = self._connection, None
         if connection is not None:
             await connection.close()  # type: ignore[no-untyped-call]
 
     async def _connect(self) -> None:
-        self._link = _Link(self._token, logger=quiet, web_client=self._client, ping_interval=PING)
-        self._link.socket_mode_request_listeners.append(self._received)
-        self._link.message_listeners.append(self._on_message)
-        self._taken = None
+        self._connection = _BackoffClient(
+            self._app_token,
+            logger=silent_logger,
+            web_client=self._web_client,
+            ping_interval=PING_INTERVAL_SECONDS,
+        )
+        self._connection.socket_mode_request_listeners.append(self._on_request)
+        self._connection.message_listeners.append(self._on_message)
+        self._greeted_session = None
         self._hello.clear()
-        await self._link.connect()  # type: ignore[no-untyped-call]
+        await self._connection.connect()  # type: ignore[no-untyped-call]
         await self._hello.wait()
 
     async def _on_message(self, client: Any, message: Mapping[str, Any], raw: str | None = None) -> None:
-        connection = self._link
+        connection = self._connection
         if message.get("type") == "hello" and connection is not None and connection is client:
-            self._taken = connection.current_session
+            self._greeted_session = connection.current_session
             self._hello.set()
 
-    async def _received(self, client: Any, request: SocketModeRequest) -> None:
+    async def _on_request(self, client: Any, request: SocketModeRequest) -> None:
         payload = None
         try:
             response = await self._app.async_dispatch(
                 AsyncBoltRequest(mode="socket_mode", body=request.payload)
             )
             payload = json.loads(response.body) if response.body else None
-        except BOLT_FAULTS:
+        except BOLT_PAYLOAD_ERRORS:
             log.warning("refused: malformed", extra={"action": "slack_request_refused"})
         await client.send_socket_mode_response(SocketModeResponse(request.envelope_id, payload))

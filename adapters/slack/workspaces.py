@@ -17,23 +17,23 @@ from slack_sdk.http_retry.builtin_async_handlers import AsyncConnectionErrorRetr
 from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.web.async_slack_response import AsyncSlackResponse
 
-from adapters.common.clock_skew import hear_dates
-from adapters.slack.errors import API_ERRORS, UNSURE, get_error_code, retry_after
-from adapters.slack.markup import SITES
+from adapters.common.clock_skew import add_clock_skew_tracing
+from adapters.slack.errors import API_ERRORS, SERVER_ERROR_CODES, find_retry_after, get_error_code
+from adapters.slack.markup import WORKSPACE_URLS
 from bot.frozen import frozen
 from bot.ports import Clock, UnavailableError
 
-OFFICIAL = "https://slack.com/api/"
-PATIENCE = 20.0
+DEFAULT_API_URL = "https://slack.com/api/"
+API_TIMEOUT_SECONDS = 20.0
 """The timeout of one Web API call."""
-AT_START = 10.0
-_BELIEVED = 30.0
+TOKEN_CHECK_TIMEOUT_SECONDS = 10.0
+_TOKEN_CHECK_INTERVAL_SECONDS = 30.0
 """How long the readiness check reuses the result of `auth.test`."""
-quiet = logging.getLogger("convenor.slack.library")
+silent_logger = logging.getLogger("convenor.slack.library")
 """The logger for Bolt and the Slack SDK. It discards everything, because they would log user input."""
-quiet.setLevel(logging.CRITICAL + 1)
-quiet.propagate = False
-quiet.addHandler(logging.NullHandler())
+silent_logger.setLevel(logging.CRITICAL + 1)
+silent_logger.propagate = False
+silent_logger.addHandler(logging.NullHandler())
 
 
 @frozen
@@ -61,7 +61,7 @@ class Installation:
     """The granted scopes, separated by commas, or "" if they are unknown."""
 
 
-Find = Callable[[str], Awaitable[Installation | None]]
+InstallationFinder = Callable[[str], Awaitable[Installation | None]]
 """A function that returns the installation for a workspace, enterprise or bot user id, or None."""
 
 
@@ -78,11 +78,15 @@ class _Client(AsyncWebClient):
             raise SlackClientError("not an answer of Slack") from error
 
 
-class Workspaces:
+class WorkspaceRegistry:
     """The source of installations and Web API clients, for one workspace or for many."""
 
     def __init__(
-        self, api_url: str | None, token: str | None, find: Find | None = None, clock: Clock | None = None
+        self,
+        api_url: str | None,
+        token: str | None,
+        finder: InstallationFinder | None = None,
+        clock: Clock | None = None,
     ) -> None:
         """Create the registry.
 
@@ -92,23 +96,23 @@ class Workspaces:
             finder: The lookup for workspaces that installed the app through OAuth.
             clock: A clock to correct with the dates in Slack's responses.
         """
-        self.api_url = f"{api_url}/" if api_url else OFFICIAL
+        self.api_url = f"{api_url}/" if api_url else DEFAULT_API_URL
         self._clock = clock
         self._token = token
-        self.find = find
-        self._only: Installation | None = None
+        self.finder = finder
+        self._default_installation: Installation | None = None
         self._session: ClientSession | None = None
-        self._refused = ""
-        self._asked_again = 0.0
+        self._token_error = ""
+        self._next_token_check = 0.0
 
     @property
     def session(self) -> ClientSession:
         """The HTTP session that all calls share, which makes them three times as fast."""
         if self._session is None:
             # The Slack SDK's own session would use a proxy even for localhost.
-            traces = [hear_dates(TraceConfig(), self._clock)] if self._clock is not None else []
+            traces = [add_clock_skew_tracing(TraceConfig(), self._clock)] if self._clock is not None else []
             self._session = ClientSession(
-                timeout=ClientTimeout(total=PATIENCE), trust_env=False, trace_configs=traces
+                timeout=ClientTimeout(total=API_TIMEOUT_SECONDS), trust_env=False, trace_configs=traces
             )
         return self._session
 
@@ -119,7 +123,7 @@ class Workspaces:
             UnavailableError: Slack is unreachable or rejects the token.
         """
         if self._token is not None:
-            self._only = await self.who_is(self._token)
+            self._default_installation = await self.verify_bot_token(self._token)
 
     async def close(self) -> None:
         """Close the shared HTTP session."""
@@ -127,21 +131,23 @@ class Workspaces:
             await self._session.close()
             self._session = None
 
-    async def trouble(self) -> str:
+    async def check_readiness(self) -> str:
         """Return the reason why the configured bot token is unusable, or "" if there is no problem.
 
         Slack is asked at most once every 30 seconds.
         """
-        if self._token is not None and self._asked_again <= time.monotonic():
+        if self._token is not None and self._next_token_check <= time.monotonic():
             try:
-                self._only = await self.who_is(self._token)  # More scopes may have been granted.
-                self._refused = ""
+                self._default_installation = await self.verify_bot_token(
+                    self._token
+                )  # More scopes may have been granted.
+                self._token_error = ""
             except UnavailableError as error:
-                self._refused = str(error)
-            self._asked_again = time.monotonic() + _BELIEVED
-        return self._refused
+                self._token_error = str(error)
+            self._next_token_check = time.monotonic() + _TOKEN_CHECK_INTERVAL_SECONDS
+        return self._token_error
 
-    def client_of(self, token: str | None, *, retry: bool = False, workspace: str = "") -> AsyncWebClient:
+    def make_client(self, token: str | None, *, retry: bool = False, workspace: str = "") -> AsyncWebClient:
         """Create a Web API client for a token.
 
         Args:
@@ -155,26 +161,26 @@ class Workspaces:
             base_url=self.api_url,
             session=self.session,
             retry_handlers=handlers,
-            logger=quiet,
-            timeout=int(PATIENCE),
+            logger=silent_logger,
+            timeout=int(API_TIMEOUT_SECONDS),
             team_id=workspace or None,
         )
 
-    async def who_is(self, token: str) -> Installation:
+    async def verify_bot_token(self, token: str) -> Installation:
         """Call `auth.test`, record the workspace's URL and return the token's installation.
 
         Raises:
             UnavailableError: The call failed. The message tells the operator what to do.
         """
         try:
-            async with asyncio.timeout(AT_START):
-                response = await self.client_of(token, retry=True).auth_test()
+            async with asyncio.timeout(TOKEN_CHECK_TIMEOUT_SECONDS):
+                response = await self.make_client(token, retry=True).auth_test()
         except API_ERRORS as error:
-            raise _unfit("SLACK_BOT_TOKEN", error) from error
+            raise _make_token_error("SLACK_BOT_TOKEN", error) from error
         is_org_wide = response.get("is_enterprise_install")
         team = str(response.get("enterprise_id" if is_org_wide else "team_id") or "")
         if url := str(response.get("url") or ""):
-            SITES[team] = url
+            WORKSPACE_URLS[team] = url
         return Installation(
             team=team,
             token=token,
@@ -184,90 +190,92 @@ class Workspaces:
             scopes=str(response.headers.get("x-oauth-scopes") or "").replace(" ", ""),
         )
 
-    async def check_app_token(self, token: str) -> None:
+    async def verify_app_token(self, token: str) -> None:
         """Check that the app-level token can open a Socket Mode connection.
 
         Raises:
             UnavailableError: Slack is unreachable or rejects the token.
         """
         try:
-            async with asyncio.timeout(AT_START):
-                await self.client_of(None, retry=True).apps_connections_open(app_token=token)
+            async with asyncio.timeout(TOKEN_CHECK_TIMEOUT_SECONDS):
+                await self.make_client(None, retry=True).apps_connections_open(app_token=token)
         except API_ERRORS as error:
-            raise _unfit("SLACK_APP_TOKEN", error) from error
+            raise _make_token_error("SLACK_APP_TOKEN", error) from error
 
-    async def installed(self, team: str) -> Installation | None:
+    async def find_installation(self, team: str) -> Installation | None:
         """Return the installation for a workspace or organisation, or None if there is none.
 
         Raises:
             UnavailableError: The bot token has not been verified yet, or the lookup failed.
         """
-        if self._only is not None and (self.find is None or team == self._only.team):
+        if self._default_installation is not None and (
+            self.finder is None or team == self._default_installation.team
+        ):
             # A single-workspace deployment ignores `team`, which is the author's workspace in a shared
             # channel.
-            return self._only
-        if self.find is None and self._token is not None:
+            return self._default_installation
+        if self.finder is None and self._token is not None:
             raise UnavailableError("Slack was not reached yet.")
-        return await self.find(team) if self.find is not None else None
+        return await self.finder(team) if self.finder is not None else None
 
-    async def allows(self, team: str, scope: str) -> bool | None:
+    async def has_scope(self, team: str, scope: str) -> bool | None:
         """Return whether a workspace granted an OAuth scope, or None if that is unknown."""
         with suppress(UnavailableError):
-            installation = await self.installed(team)
+            installation = await self.find_installation(team)
             if installation is not None and installation.scopes:
                 return scope in installation.scopes.split(",")
         return None
 
-    async def home(self, team: str, organisation: str) -> str:
+    async def resolve_team_id(self, team: str, enterprise_id: str) -> str:
         """Return the id under which a workspace's users are stored.
 
         For an org-wide installation this is the enterprise id, because users are the same in all of the
         organisation's workspaces.
         """
-        installation = await self.installed(organisation) if organisation else None
-        return organisation if installation is not None and installation.team == organisation else team
+        installation = await self.find_installation(enterprise_id) if enterprise_id else None
+        return enterprise_id if installation is not None and installation.team == enterprise_id else team
 
-    async def learn_site(self, team: str) -> None:
+    async def load_workspace_url(self, team: str) -> None:
         """Fetch the workspace's URL for use in message links, unless it is already known."""
-        if team not in SITES and (installation := await self.installed(team)) is not None:
+        if team not in WORKSPACE_URLS and (installation := await self.find_installation(team)) is not None:
             with suppress(UnavailableError):
-                await self.who_is(installation.token)
-            SITES.setdefault(team, "https://slack.com")
+                await self.verify_bot_token(installation.token)
+            WORKSPACE_URLS.setdefault(team, "https://slack.com")
 
-    async def client(self, team: str, *, retry: bool = False, workspace: str = "") -> AsyncWebClient:
+    async def get_client(self, team: str, *, retry: bool = False, workspace: str = "") -> AsyncWebClient:
         """Return a Web API client with the bot token of a workspace or organisation.
 
         Raises:
             NotInstalledError: The app is not installed there.
             UnavailableError: The installation cannot be looked up.
         """
-        installation = await self.installed(team)
+        installation = await self.find_installation(team)
         if installation is None:
             raise NotInstalledError(team)
-        return self.client_of(installation.token, retry=retry, workspace=workspace)
+        return self.make_client(installation.token, retry=retry, workspace=workspace)
 
 
-def _unfit(variable: str, fault: BaseException) -> UnavailableError:
-    code = get_error_code(fault)
+def _make_token_error(variable: str, error: BaseException) -> UnavailableError:
+    code = get_error_code(error)
     prefix = "xapp-" if variable == "SLACK_APP_TOKEN" else "xoxb-"
     if code == "missing_scope" and variable == "SLACK_APP_TOKEN":
         return UnavailableError(
             "SLACK_APP_TOKEN lacks the scope connections:write. Generate an app-level token with it."
         )
-    if retry_after(fault) is not None:
+    if find_retry_after(error) is not None:
         return UnavailableError("Slack has had too many calls from this app. Wait a minute, then try again.")
-    if code and code not in UNSURE:
+    if code and code not in SERVER_ERROR_CODES:
         return UnavailableError(
             f"Slack does not accept {variable} ({code}). Copy it again, whole, from the page of your app: it begins"
             f" with {prefix}. Then start Convenor again."
         )
     return UnavailableError(
-        f"Slack could not be asked about {variable} ({code or type(fault).__name__}). Check the connection of this"
+        f"Slack could not be asked about {variable} ({code or type(error).__name__}). Check the connection of this"
         " machine, and CONVENOR_SLACK_API_URL if it is set."
     )
 
 
-def forget_environment() -> None:
+def clear_slack_environment() -> None:
     """Remove the Slack credentials from the process environment.
 
     Bolt would otherwise read them itself, and store tokens in files.

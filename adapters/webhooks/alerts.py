@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from aiohttp import ClientError, ClientSession, ClientTimeout
 
-_PATIENCE = 20.0
+_TIMEOUT_SECONDS = 20.0
 
 
-async def alert(url: str, text: str) -> None:
+async def send_alert(url: str, text: str) -> None:
     """Post an alert to a webhook URL.
 
     Raises:
@@ -15,7 +15,7 @@ async def alert(url: str, text: str) -> None:
     """
     try:
         async with (
-            ClientSession(timeout=ClientTimeout(total=_PATIENCE)) as session,
+            ClientSession(timeout=ClientTimeout(total=_TIMEOUT_SECONDS)) as session,
             session.post(url, json={"text": text}) as response,
         ):
             response.raise_for_status()

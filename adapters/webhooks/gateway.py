@@ -13,21 +13,21 @@ from aiohttp import ClientConnectorError, ClientError, ClientSession, ClientTime
 from bot.addresses import ChannelRef, MessageRef
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.models.interactions import MessageContent
-from bot.models.webhooks import SECRET_PREFIX, Networks, WebhookRequest, may_reach
+from bot.models.webhooks import SECRET_PREFIX, Networks, WebhookRequest, is_allowed_destination
 from bot.ports import Clock
 
-PATIENCE: Final = 15.0
+WEBHOOK_TIMEOUT_SECONDS: Final = 15.0
 """This is shorter than the outbox dispatcher's timeout, which would be treated as an outage."""
-SHORTEST_PAUSE, LONGEST_PAUSE = timedelta(seconds=5), timedelta(hours=12)
+MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(seconds=5), timedelta(hours=12)
 """Bounds of the retry delay, which is three times the event's age. Twelve attempts take over two days."""
 _GONE: Final = 410
 
 
-class _Forbidden(OSError):
+class _ForbiddenAddressError(OSError):
     """A receiver's host name resolves to an address that webhooks may not reach."""
 
 
-def signature(secret: str, message_id: str, timestamp: int, body: bytes) -> str:
+def sign_webhook(secret: str, message_id: str, timestamp: int, body: bytes) -> str:
     """Return the `webhook-signature` header: an HMAC-SHA256 of the id, timestamp and body."""
     key = b64decode(secret.removeprefix(SECRET_PREFIX))
     return (
@@ -35,37 +35,37 @@ def signature(secret: str, message_id: str, timestamp: int, body: bytes) -> str:
     )
 
 
-class Webhooks:
+class WebhookGateway:
     """The gateway through which the outbox dispatcher delivers webhooks.
 
     `allowed_networks` are the private networks that the operator permits webhooks to reach.
     """
 
-    def __init__(self, allowed: Networks, clock: Clock) -> None:
-        self._allowed, self._clock = allowed, clock
+    def __init__(self, allowed_networks: Networks, clock: Clock) -> None:
+        self._allowed_networks, self._clock = allowed_networks, clock
 
-    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+    async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Deliver a webhook, with the same id on every attempt.
 
         Raises:
             GatewayError: Delivery failed. The message never contains the URL.
         """
-        request = view.webhook
+        request = content.webhook
         if request is None:
             raise GatewayError("the key of this server has changed", permanent=True)
         if request.is_paused:
             raise GatewayError("paused", permanent=True)
         try:
-            status = await self._send(request, f"msg_{view.nonce}")
+            status = await self._send(request, f"msg_{content.nonce}")
         except ClientConnectorError as error:
-            if isinstance(error.os_error, _Forbidden):
+            if isinstance(error.os_error, _ForbiddenAddressError):
                 raise GatewayError("address not allowed", permanent=True) from None
-            raise self._failed(request, type(error).__name__) from None
+            raise self._make_error(request, type(error).__name__) from None
         except (ClientError, OSError, ValueError) as error:
-            raise self._failed(request, type(error).__name__) from None
+            raise self._make_error(request, type(error).__name__) from None
         if not 200 <= status < 300:
-            raise self._failed(request, f"HTTP {status}", is_gone=status == _GONE)
-        return MessageRef(channel, view.nonce)
+            raise self._make_error(request, f"HTTP {status}", is_gone=status == _GONE)
+        return MessageRef(channel, content.nonce)
 
     async def _send(self, request: WebhookRequest, message_id: str) -> int:
         """Send the request and return its status, without reading the body or following redirects."""
@@ -73,8 +73,10 @@ class Webhooks:
         def make_checked_socket(info: tuple[Any, ...]) -> socket.socket:
             # Check the address that is actually connected to, which prevents DNS rebinding.
             family, kind, protocol, _, (address, *_) = info
-            if not may_reach(address, self._allowed, is_encrypted=request.url.lower().startswith("https:")):
-                raise _Forbidden
+            if not is_allowed_destination(
+                address, self._allowed_networks, is_encrypted=request.url.lower().startswith("https:")
+            ):
+                raise _ForbiddenAddressError
             return socket.socket(family, kind, protocol)
 
         body, timestamp = request.body.encode(), int(self._clock.now().timestamp())
@@ -83,34 +85,34 @@ class Webhooks:
             "User-Agent": "Convenor",
             "webhook-id": message_id,
             "webhook-timestamp": str(timestamp),
-            "webhook-signature": signature(request.secret, message_id, timestamp, body),
+            "webhook-signature": sign_webhook(request.secret, message_id, timestamp, body),
         }
         connector = TCPConnector(socket_factory=make_checked_socket)
-        timeout = ClientTimeout(total=PATIENCE)
+        timeout = ClientTimeout(total=WEBHOOK_TIMEOUT_SECONDS)
         async with (
             ClientSession(connector=connector, timeout=timeout, auto_decompress=False) as session,
             session.post(request.url, data=body, headers=headers, allow_redirects=False) as response,
         ):
             return response.status
 
-    def _failed(self, request: WebhookRequest, why: str, *, is_gone: bool = False) -> GatewayError:
-        if request.since is None or is_gone:
-            return GatewayError(why, permanent=True)
-        delay = min(max(3 * (self._clock.now() - request.since), SHORTEST_PAUSE), LONGEST_PAUSE)
-        return GatewayError(why, fate=DeliveryOutcome.UNKNOWN, retry_after=delay.total_seconds())
+    def _make_error(self, request: WebhookRequest, message: str, *, is_gone: bool = False) -> GatewayError:
+        if request.occurred_at is None or is_gone:
+            return GatewayError(message, permanent=True)
+        delay = min(max(3 * (self._clock.now() - request.occurred_at), MIN_RETRY_DELAY), MAX_RETRY_DELAY)
+        return GatewayError(message, outcome=DeliveryOutcome.UNKNOWN, retry_after=delay.total_seconds())
 
-    def place(self, channel: ChannelRef) -> str:
+    def get_address_prefix(self, channel: ChannelRef) -> str:
         """Return a separate outage key for each receiver, because receivers fail independently."""
         return str(channel)
 
-    async def reach(self, place: str) -> None:
+    async def probe(self, address_prefix: str) -> None:
         """Do nothing, because only a delivery can show whether a receiver is available."""
 
-    async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
+    async def find(self, channel: ChannelRef, nonce: str, attempted_at: datetime) -> MessageRef | None:
         """Return None, so that the webhook is sent again. Receivers detect duplicates by id."""
         return None
 
-    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
+    async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Do nothing, because each change is sent as a separate event."""
         return message
 

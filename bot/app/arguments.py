@@ -21,12 +21,12 @@ COMMANDS = {
     "migrate": "bring the database to this version",
     "backup": "copy the database to a file, also while Convenor runs",
     "restore": "go on from a backup: old votes do not decide, and everybody is told",
-    "export": export.ABOUT,
+    "export": export.DESCRIPTION,
     "deliveries": deliveries.DESCRIPTION,
-    "verify": verify.ABOUT,
+    "verify": verify.DESCRIPTION,
     **count.COMMANDS,
 }
-USAGE = 2
+EXIT_USAGE = 2
 """The exit code for invalid arguments."""
 
 
@@ -35,28 +35,28 @@ class _Parser(ArgumentParser):
 
     def error(self, message: str) -> NoReturn:
         """Print the message with a pointer to `--help`, and exit."""
-        self.exit(USAGE, f"{self.prog}: {message}. See: {self.prog} --help\n")
+        self.exit(EXIT_USAGE, f"{self.prog}: {message}. See: {self.prog} --help\n")
 
 
-def read(given: Sequence[str]) -> Namespace:
+def parse_arguments(argv: Sequence[str]) -> Namespace:
     """Parse the command line. The result's `command` is the name of the subcommand.
 
     Raises:
         SystemExit: The arguments are invalid, or help or the version was printed.
     """
-    parser = _whole()
-    first = next((argument for argument in given if not argument.startswith("-")), None)
+    parser = _make_parser()
+    first = next((argument for argument in argv if not argument.startswith("-")), None)
     if first is not None and first not in COMMANDS:
         similar = get_close_matches(first, COMMANDS, 1, 0.5)
         hint = f"Did you mean: convenor {similar[0]}" if similar else f"There are: {', '.join(COMMANDS)}"
-        parser.exit(USAGE, f"convenor: there is no command {first[:40]!r}. {hint}\n")
-    if first is None and not given:
+        parser.exit(EXIT_USAGE, f"convenor: there is no command {first[:40]!r}. {hint}\n")
+    if first is None and not argv:
         parser.print_help(sys.stdout)
         parser.exit(0)
-    return parser.parse_args(given)
+    return parser.parse_args(argv)
 
 
-def _whole() -> ArgumentParser:
+def _make_parser() -> ArgumentParser:
     parser = _Parser(
         prog="convenor",
         description="Keeps the decisions of distributed working groups fair and on the record.",

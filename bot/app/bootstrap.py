@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING
 
 from bot.addresses import WEBHOOK_PLATFORM
 from bot.app.monitoring import Monitor
-from bot.app.plugins import all_features, load_capabilities, outside_platforms
+from bot.app.plugins import load_capabilities, load_features, load_plugin_platforms
 from bot.engine.dispatcher import Engine
-from bot.engine.platform import Platform, Services, SettingsError
+from bot.engine.platform import Platform, PlatformSettingsError, Services
 from bot.framework import delivery_status
 from bot.framework.messages import CARD_EDIT_INTERVAL
 from bot.framework.registry import Registry
@@ -30,8 +30,8 @@ from storage.account import retention
 from storage.db import restore_check
 from storage.db.database import Database
 from storage.db.store import Store
-from storage.engine.job_queue import StoredJobs
-from storage.engine.vault import StoredVault
+from storage.engine.job_queue import DatabaseJobQueue
+from storage.engine.vault import DatabaseVault
 from storage.session import UnitOfWork
 
 if TYPE_CHECKING:
@@ -47,24 +47,24 @@ class App:
     store: Store
     engine: Engine[UnitOfWork]
     scheduler: Scheduler[UnitOfWork]
-    jobs: StoredJobs
+    jobs: DatabaseJobQueue
     clock: Clock
 
     async def start(self) -> None:
         """Recover the work that a previous process left unfinished, and schedule the retention sweep."""
         await self.jobs.recover_at_startup(self.clock.now())
-        if self.engine.registry.forgets_after is not None:
-            await self.store.write(lambda tx: retention.plan_sweep(tx, self.clock.now()))
+        if self.engine.registry.retention_period is not None:
+            await self.store.write(lambda tx: retention.schedule_sweep(tx, self.clock.now()))
 
     async def serve(self) -> None:
         """Start the application and its scheduler."""
         await self.start()
-        self.store.on_promise = self.scheduler.wake
+        self.store.on_new_work = self.scheduler.wake
         self.store.listen()
-        self.engine.patience = delivery_status.PATIENCE
+        self.engine.delivery_wait = delivery_status.DELIVERY_WAIT
         await self.scheduler.start()
 
-    async def ready(self) -> str:
+    async def check_database(self) -> str:
         """Return why the database is unavailable, or "" if it can be read."""
         try:
             await self.store.read(lambda tx: None)
@@ -72,15 +72,15 @@ class App:
             return str(error)
         return ""
 
-    async def right_time(self) -> str:
+    async def check_clock(self) -> str:
         """Return a warning if the system clock has jumped, or "" if it has not."""
-        return f"The clock leapt by {leap}. Set it right." if (leap := self.clock.leap) else ""
+        return f"The clock leapt by {leap}. Set it right." if (leap := self.clock.skew) else ""
 
-    async def delivers(self) -> str:
+    async def check_delivery(self) -> str:
         """Describe the platforms that are not accepting messages, or return "" if all are."""
-        outages = await self.store.read(lambda tx: tx.outages())
+        outages = await self.store.read(lambda tx: tx.list_outages())
         return " ".join(
-            f"{outage.platform} takes no messages since {outage.since:%H:%M} UTC: {outage.why}."
+            f"{outage.platform} takes no messages since {outage.started_at:%H:%M} UTC: {outage.reason}."
             for outage in outages
         )
 
@@ -88,20 +88,20 @@ class App:
         """Finish the work in progress and close the database."""
         await self.scheduler.stop()
         self.store.close()
-        self.database.release()
+        self.database.release_lock()
 
 
-def build(
+def build_app(
     url: str,
     gateways: Mapping[str, Gateway],
     *,
     clock: Clock | None = None,
     key: Callable[[], str] = generate_key,
-    card_rest: timedelta = CARD_EDIT_INTERVAL,
+    card_edit_interval: timedelta = CARD_EDIT_INTERVAL,
     web: WebLinks | None = None,
-    restores: bool = False,
-    has_budgets: bool = True,
-    forgets_after: timedelta | None = None,
+    allow_backup: bool = False,
+    has_quotas: bool = True,
+    retention_period: timedelta | None = None,
 ) -> App:
     """Open the database, create its tables if it is empty, and assemble the application.
 
@@ -119,23 +119,23 @@ def build(
     Raises:
         StorageError: The database is unavailable, in use, or a backup.
     """
-    clock, features = clock or SystemClock(), all_features()
+    clock, features = clock or SystemClock(), load_features()
     database = Database(url)
-    database.take()
+    database.acquire_lock()
     try:
-        database.prepare()
+        database.ensure_schema()
         if features != FEATURES:
-            database.add_outside_tables()
-        if not restores:
-            restore_check.refuse(database)
+            database.create_plugin_tables()
+        if not allow_backup:
+            restore_check.require_not_backup(database)
         store = Store(database, load_capabilities())
     except BaseException:
-        database.release()
+        database.release_lock()
         raise
-    registry = Registry(features, web, has_budgets=has_budgets, forgets_after=forgets_after)
+    registry = Registry(features, web, has_quotas=has_quotas, retention_period=retention_period)
     engine = Engine(registry, store, clock, key)
-    jobs = StoredJobs(store)
-    dispatcher = OutboxDispatcher(registry, store, jobs, gateways, clock, card_rest)
+    jobs = DatabaseJobQueue(store)
+    dispatcher = OutboxDispatcher(registry, store, jobs, gateways, clock, card_edit_interval)
     scheduler = Scheduler(engine, dispatcher, jobs, clock)
     return App(database, store, engine, scheduler, jobs, clock)
 
@@ -143,7 +143,7 @@ def build(
 # Platforms
 
 
-def platforms(settings: Settings, clock: Clock) -> tuple[Platform[UnitOfWork], ...]:
+def make_platforms(settings: Settings, clock: Clock) -> tuple[Platform[UnitOfWork], ...]:
     """Build the configured chat platforms and those of plugins. Other adapters are not imported.
 
     Raises:
@@ -153,12 +153,12 @@ def platforms(settings: Settings, clock: Clock) -> tuple[Platform[UnitOfWork], .
     if "Slack" in settings.platforms:
         from adapters.slack.platform import SlackPlatform
 
-        built_in.append(SlackPlatform(settings, commands(), clock))
+        built_in.append(SlackPlatform(settings, get_command_signatures(), clock))
     if "Discord" in settings.platforms:
         from adapters.discord.platform import DiscordPlatform
 
-        built_in.append(DiscordPlatform(settings, commands(), clock))
-    return (*built_in, *outside_platforms(settings, commands(), clock))
+        built_in.append(DiscordPlatform(settings, get_command_signatures(), clock))
+    return (*built_in, *load_plugin_platforms(settings, get_command_signatures(), clock))
 
 
 def make_web_and_email(
@@ -168,9 +168,9 @@ def make_web_and_email(
 
     Without a secret key in the settings, links are valid only until the process ends.
     """
-    from adapters.common.links.public_url import PublicAddress
+    from adapters.common.links.group_creation import GroupCreationPolicy
+    from adapters.common.links.public_url import PublicUrlMonitor
     from adapters.common.links.signing import LinkSigner
-    from adapters.common.links.start import WhoStarts
     from adapters.email.platform import EmailPlatform
     from adapters.web.platform import WebPlatform
 
@@ -178,42 +178,44 @@ def make_web_and_email(
         settings.secret_key.get_secret_value() if settings.secret_key else generate_key(),
         settings.web_url or f"http://{settings.web_host}:{settings.web_port}",
         clock,
-        mails=settings.mails,
-        keeps_secrets=settings.secret_key is not None,
-        everybody_starts=settings.start == WhoStarts.EVERYBODY,
+        sends_email=settings.can_send_email,
+        can_store_secrets=settings.secret_key is not None,
+        anyone_can_create=settings.start == GroupCreationPolicy.EVERYBODY,
         webhook_networks=settings.webhook_networks or (),
     )
-    address = PublicAddress(settings, links)
+    address = PublicUrlMonitor(settings, links)
     email = EmailPlatform[UnitOfWork](settings, links, address, clock)
     return WebPlatform(settings, links, address, email.gateway), email
 
 
-def manifest(name: str, settings: Settings, mode: str | None) -> str:
+def render_platform_manifest(name: str, settings: Settings, mode: str | None) -> str:
     """Render the manifest that registers the commands with Slack or Discord.
 
     Raises:
         SettingsError: The platform has no manifest, or a setting that it needs is missing.
     """
     if name == "slack":
-        from adapters.slack.manifest import Mode
-        from adapters.slack.manifest import manifest as slack_manifest
+        from adapters.slack.manifest import ConnectionMode
+        from adapters.slack.manifest import render_slack_manifest as slack_manifest
 
-        return slack_manifest(commands(), settings, Mode(mode) if mode else None)
+        return slack_manifest(get_command_signatures(), settings, ConnectionMode(mode) if mode else None)
     if name == "discord":
-        from adapters.discord.manifest import manifest as discord_manifest
+        from adapters.discord.manifest import format_manifest as discord_manifest
 
-        return discord_manifest(commands())
-    raise SettingsError(f"There is no manifest for {name}. There are those for: slack, discord")
+        return discord_manifest(get_command_signatures())
+    raise PlatformSettingsError(f"There is no manifest for {name}. There are those for: slack, discord")
 
 
-def commands() -> Mapping[str, CommandSignature]:
+def get_command_signatures() -> Mapping[str, CommandSignature]:
     """Return the signatures of all commands, including those of plugins, by path."""
     return {
-        path: get_signature(handler.command) for path, handler in Registry(all_features()).commands.items()
+        path: get_signature(handler.command) for path, handler in Registry(load_features()).commands.items()
     }
 
 
-async def run(settings: Settings, url: str, say: Callable[[str], None], greet: Callable[[str], None]) -> None:
+async def serve_platforms(
+    settings: Settings, url: str, warn: Callable[[str], None], greet: Callable[[str], None]
+) -> None:
     """Serve all configured platforms until cancelled. If one is misconfigured, the others continue.
 
     Args:
@@ -226,46 +228,50 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
         StorageError: The database cannot be opened.
         SettingsError: No platform is left running.
     """
-    from adapters.web.http.server import Server, for_operators
-    from adapters.webhooks.alerts import alert
-    from adapters.webhooks.gateway import Webhooks
+    from adapters.web.http.server import HttpServer, restrict_to_operators
+    from adapters.webhooks.alerts import send_alert
+    from adapters.webhooks.gateway import WebhookGateway
 
-    for problem in settings.halves:
-        say(problem)
+    for problem in settings.warnings:
+        warn(problem)
     clock = SystemClock()
-    chat_platforms = platforms(settings, clock)
+    chat_platforms = make_platforms(settings, clock)
     web, email = make_web_and_email(settings, clock)
     gateways = {platform.name: platform.gateway for platform in (*chat_platforms, email)}
-    has_pages = bool(settings.web_url or settings.mails)
-    app = build(
+    has_pages = bool(settings.web_url or settings.can_send_email)
+    app = build_app(
         url,
-        {**gateways, WEBHOOK_PLATFORM: Webhooks(settings.webhook_networks or (), clock)},
+        {**gateways, WEBHOOK_PLATFORM: WebhookGateway(settings.webhook_networks or (), clock)},
         clock=clock,
         web=web.links if has_pages else None,
-        forgets_after=settings.forget,
+        retention_period=settings.forget,
     )
     is_https = web.links.url.startswith("https://")
-    server = Server(
+    server = HttpServer(
         settings.web_host, settings.web_port, settings.trusted_proxy, is_https=is_https, is_starting=True
     )
     secret = settings.secret_key.get_secret_value() if settings.secret_key else None
     services = Services(
         engine=app.engine,
-        vault=StoredVault(app.store, secret),
+        vault=DatabaseVault(app.store, secret),
         clock=clock,
-        serve=server.serve,
-        report=server.ready.__setitem__,
+        add_route=server.add_route,
+        add_readiness_check=server.readiness_checks.__setitem__,
     )
     web.links.vault = services.vault
-    server.ready["database"] = app.ready
-    server.ready["clock"] = app.right_time
-    server.ready["messages"] = app.delivers
+    server.readiness_checks["database"] = app.check_database
+    server.readiness_checks["clock"] = app.check_clock
+    server.readiness_checks["messages"] = app.check_delivery
     address = settings.alert_url.get_secret_value() if settings.alert_url else ""
     monitor = Monitor(
-        app.engine, clock, frozenset(gateways), partial(alert, address) if address else None, email.set_aside
+        app.engine,
+        clock,
+        frozenset(gateways),
+        partial(send_alert, address) if address else None,
+        email.count_unreadable_emails,
     )
     token = settings.metrics_token.get_secret_value() if settings.metrics_token else ""
-    server.serve("GET", "/metrics", for_operators(monitor.metrics, token))
+    server.add_route("GET", "/metrics", restrict_to_operators(monitor.serve_metrics, token))
     tasks: set[asyncio.Task[None]] = set()
     monitor_task: asyncio.Task[None] | None = None
     try:
@@ -282,11 +288,11 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
             tasks.add(asyncio.create_task(email.run(services), name="email"))
         # The web platform adds its routes before it first waits, and callbacks run in the order of scheduling.
         asyncio.get_running_loop().call_soon(server.finish_starting)
-        if greeting := await web.greeting(services):
+        if greeting := await web.make_startup_message(services):
             greet(greeting)
         # The web platform alone keeps the process running only if email is configured.
         essential = {*chat_tasks, web_task} if settings.smtp_url else chat_tasks
-        await _until_none_is_left(essential, tasks, say)
+        await _wait_for_platforms(essential, tasks, warn)
     finally:
         if monitor_task is not None:
             monitor_task.cancel()
@@ -299,24 +305,24 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
         await app.close()
 
 
-async def _until_none_is_left(
-    needed: set[asyncio.Task[None]], running: set[asyncio.Task[None]], say: Callable[[str], None]
+async def _wait_for_platforms(
+    essential: set[asyncio.Task[None]], running: set[asyncio.Task[None]], warn: Callable[[str], None]
 ) -> None:
-    remaining = needed
+    remaining = essential
     while remaining:
         done, running = await asyncio.wait(running, return_when=asyncio.FIRST_COMPLETED)
         remaining = remaining & running
         for task in done:
             error = task.exception()
-            if not isinstance(error, SettingsError) or not remaining:
+            if not isinstance(error, PlatformSettingsError) or not remaining:
                 task.result()
-            say(f"{task.get_name()}: {error}")
+            warn(f"{task.get_name()}: {error}")
 
 
 # The playground
 
 
-def fresh(folder: Path) -> Callable[[Mapping[str, Gateway], Clock], App]:
+def make_playground_builder(folder: Path) -> Callable[[Mapping[str, Gateway], Clock], App]:
     """Return a function that empties the folder and builds an application on a new database in it.
 
     Keys and draws are the same each time, so that the guided tour can name people.
@@ -326,29 +332,34 @@ def fresh(folder: Path) -> Callable[[Mapping[str, Gateway], Clock], App]:
         for file in folder.iterdir():
             file.unlink()
         keys, url = count(), f"sqlite:///{folder / 'play.db'}"
-        return build(url, gateways, clock=clock, key=lambda: f"play{next(keys):018}", card_rest=timedelta(0))
+        return build_app(
+            url, gateways, clock=clock, key=lambda: f"play{next(keys):018}", card_edit_interval=timedelta(0)
+        )
 
     return rebuild
 
 
-async def play_in_browser(folder: Path, port: int, opened: Callable[[str], None]) -> None:
+async def serve_playground(folder: Path, port: int, on_ready: Callable[[str], None]) -> None:
     """Serve the playground on localhost until cancelled, and call `on_ready` with its URL.
 
     Raises:
         SettingsError: The server cannot listen on the port.
     """
-    from adapters.web.http.server import Server
+    from adapters.web.http.server import HttpServer
     from adapters.web.playground.routes import Playground
 
     now = SystemClock().now()
     monday = (now - timedelta(days=now.weekday())).replace(hour=10, minute=0, second=0, microsecond=0)
     address = f"http://127.0.0.1:{port}"
-    server, playground = Server("127.0.0.1", port), Playground(fresh(folder), monday, address)
+    server, playground = (
+        HttpServer("127.0.0.1", port),
+        Playground(make_playground_builder(folder), monday, address),
+    )
     await playground.open()
     try:
         await server.start()
-        playground.serve(server.serve)
-        opened(address)
+        playground.register_routes(server.add_route)
+        on_ready(address)
         await asyncio.Event().wait()
     finally:
         await playground.close()

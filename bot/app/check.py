@@ -11,46 +11,49 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 from bot.app import plugins
 from bot.i18n import catalog
 from bot.ports import CheckResult
-from bot.settings import BadSettings, Settings
+from bot.settings import InvalidSettingsError, Settings
 
-BUILT = datetime(2026, 1, 1, tzinfo=UTC)
+EARLIEST_PLAUSIBLE_TIME = datetime(2026, 1, 1, tzinfo=UTC)
 """A time before this version was released. A clock that shows an earlier one is wrong."""
-SHOWN = 5
+MAX_SIMILAR_RESULTS = 5
 """The limit for results with the same remedy. There may be thousands of channels in which the bot cannot post."""
 
 
-def of_settings(settings: Settings) -> Iterator[CheckResult]:
+def check_settings(settings: Settings) -> Iterator[CheckResult]:
     """Report incomplete settings, and whether no platform is configured."""
     yield CheckResult("configuration", "every setting can be read")
-    for problem in settings.halves:
+    for problem in settings.warnings:
         yield CheckResult("configuration", "is not complete", problem)
-    if not settings.platforms and not plugins.installed(plugins.PLATFORMS):
+    if not settings.platforms and not plugins.list_entry_points(plugins.PLATFORM_ENTRY_POINTS):
         yield CheckResult("platforms", "none is set, so convenor run opens the playground")
 
 
-def of_packages() -> Iterator[CheckResult]:
+def check_plugins() -> Iterator[CheckResult]:
     """Report the installed plugins. They run with the bot's full privileges, so operators should know of them."""
-    for kind, group in (("feature", plugins.FEATURES), ("platform", plugins.PLATFORMS)):
-        for entry in plugins.installed(group):
+    for kind, group in (
+        ("feature", plugins.FEATURE_ENTRY_POINTS),
+        ("platform", plugins.PLATFORM_ENTRY_POINTS),
+    ):
+        for entry in plugins.list_entry_points(group):
             yield CheckResult(f"{kind} {entry.name}", f"comes from another package: {entry.value}")
 
 
-def of_files(*files: Path) -> Iterator[CheckResult]:
+def check_file_permissions(*files: Path) -> Iterator[CheckResult]:
     """Report the files with secrets that users other than their owner can access."""
     for file in files:
         if file.exists() and file.stat().st_mode & 0o077:
             yield CheckResult(file.name, "others on this machine can read it", f"Run: chmod 600 {file.name}")
 
 
-def of_bad_settings(bad: BadSettings) -> Iterator[CheckResult]:
+def report_invalid_settings(error: InvalidSettingsError) -> Iterator[CheckResult]:
     """Yield a failed result for each invalid setting."""
-    for problem in bad.faults:
+    for problem in error.errors:
         yield CheckResult("configuration", "cannot be used", problem)
 
 
-def of_clock(now: datetime) -> Iterator[CheckResult]:
+def check_clock(now: datetime) -> Iterator[CheckResult]:
     """Check that the clock is plausible and that the time zone database is installed."""
-    if now < BUILT:
+    if now < EARLIEST_PLAUSIBLE_TIME:
         yield CheckResult("clock", f"it shows {now:%Y-%m-%d %H:%M} UTC", "Set this machine's clock.")
     else:
         yield CheckResult("clock", f"{now:%Y-%m-%d %H:%M} UTC")
@@ -65,7 +68,7 @@ def of_clock(now: datetime) -> Iterator[CheckResult]:
         yield CheckResult("zones", "known, with their summer times")
 
 
-def of_languages() -> CheckResult:
+def check_catalogs() -> CheckResult:
     """Check that the translation catalogues can be loaded."""
     try:
         names = [catalog.get_native_name(language) for language in catalog.list_languages()]
@@ -76,16 +79,19 @@ def of_languages() -> CheckResult:
     return CheckResult("languages", ", ".join(names))
 
 
-def report(findings: Iterable[CheckResult]) -> Iterator[tuple[str, bool]]:
+def format_results(results: Iterable[CheckResult]) -> Iterator[tuple[str, bool]]:
     """Yield the text of each result and whether it passed. Long runs of similar results are summarised."""
     similar: Counter[tuple[str, bool]] = Counter()
-    for result in findings:
-        similar[result.mend or result.found, not result.mend] += 1
-        if similar[result.mend or result.found, not result.mend] > SHOWN:
+    for result in results:
+        similar[result.remedy or result.finding, not result.remedy] += 1
+        if similar[result.remedy or result.finding, not result.remedy] > MAX_SIMILAR_RESULTS:
             continue
-        state = "wrong" if result.mend else "look" if result.unsure else "ok"
-        line = f"{state:5}  {result.about}: {result.found}"
-        yield (f"{line}\n       {result.mend}" if result.mend else line), not result.mend
+        state = "wrong" if result.remedy else "look" if result.is_inconclusive else "ok"
+        line = f"{state:5}  {result.subject}: {result.finding}"
+        yield (f"{line}\n       {result.remedy}" if result.remedy else line), not result.remedy
     for (text, passed), count in similar.items():
-        if count > SHOWN:
-            yield f"{'ok' if passed else 'wrong':5}  {count - SHOWN:,} more like this: {text}", passed
+        if count > MAX_SIMILAR_RESULTS:
+            yield (
+                f"{'ok' if passed else 'wrong':5}  {count - MAX_SIMILAR_RESULTS:,} more like this: {text}",
+                passed,
+            )

@@ -15,11 +15,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from bot.errors import CommandError, invalid_argument
-from bot.i18n import Code, LazyText, Plural, Text, verbatim
+from bot.i18n import Code, LazyText, Plural, Text, verbatim_text
 
 if TYPE_CHECKING:
     from bot.blocks import Block
-    from bot.models.random_draw import Pick
+    from bot.models.random_draw import DrawPick
     from commands.polls.tally.elections import BallotSet
 
 COMMANDS: Final = {
@@ -28,7 +28,7 @@ COMMANDS: Final = {
 }
 """The help text of each subcommand."""
 
-RULES: Final = (
+RULE_NAMES: Final = (
     "irv",
     "schulze",
     "debian",
@@ -42,24 +42,24 @@ RULES: Final = (
 )
 """The names of the counting rules, repeated here so that `--help` need not import `commands.polls.tally`."""
 
-_REFUSED: Final = 2
-_MOST: Final = 10**9
+_EXIT_INVALID_INPUT: Final = 2
+_MAX_INTEGER: Final = 10**9
 
 
 def add_arguments(command: str, parser: ArgumentParser) -> None:
     """Declare the options of `count` or `draw`."""
     if command == "count":
-        _count_arguments(parser)
+        _add_count_arguments(parser)
     else:
-        _draw_arguments(parser)
+        _add_draw_arguments(parser)
     parser.add_argument("--json", action="store_true", help="for programs")
 
 
-def _count_arguments(parser: ArgumentParser) -> None:
+def _add_count_arguments(parser: ArgumentParser) -> None:
     add = parser.add_argument
     add("file", metavar="FILE", help="the ballots; - is standard input")
-    add("--rule", required=True, metavar="NAME", help=", ".join(RULES))
-    add("--seats", type=_whole, metavar="N", help="seats to fill, instead of what the file says")
+    add("--rule", required=True, metavar="NAME", help=", ".join(RULE_NAMES))
+    add("--seats", type=_parse_positive_int, metavar="N", help="seats to fill, instead of what the file says")
     add(
         "--source",
         action="append",
@@ -72,8 +72,18 @@ def _count_arguments(parser: ArgumentParser) -> None:
         choices=("last", "no-opinion"),
         help="what an option left unranked is to the ballot (last), where pairs are compared",
     )
-    add("--voters", type=_whole, metavar="N", help="debian: how many could have voted, for the quorum")
-    add("--quorum", type=_whole, metavar="VOTES", help="debian: the votes needed above the default option")
+    add(
+        "--voters",
+        type=_parse_positive_int,
+        metavar="N",
+        help="debian: how many could have voted, for the quorum",
+    )
+    add(
+        "--quorum",
+        type=_parse_positive_int,
+        metavar="VOTES",
+        help="debian: the votes needed above the default option",
+    )
     add(
         "--majority",
         action="append",
@@ -86,10 +96,10 @@ def _count_arguments(parser: ArgumentParser) -> None:
     add("--motion", metavar="KIND", help="gnso-council: which thresholds, such as default or supermajority")
 
 
-def _draw_arguments(parser: ArgumentParser) -> None:
+def _add_draw_arguments(parser: ArgumentParser) -> None:
     pool = parser.add_mutually_exclusive_group(required=True)
     pool.add_argument("--pool", metavar="FILE", help="the pool, one name a line; - is standard input")
-    pool.add_argument("--pool-size", type=_whole, metavar="N", help="a pool of numbers")
+    pool.add_argument("--pool-size", type=_parse_positive_int, metavar="N", help="a pool of numbers")
     parser.add_argument(
         "--source",
         action="append",
@@ -97,87 +107,89 @@ def _draw_arguments(parser: ArgumentParser) -> None:
         metavar="NUMBERS",
         help="a source, such as '9 18 26 34 41 45'; once for each, in published order",
     )
-    parser.add_argument("--pick", type=_whole, required=True, metavar="N", help="how many to draw")
+    parser.add_argument(
+        "--pick", type=_parse_positive_int, required=True, metavar="N", help="how many to draw"
+    )
 
 
-def _whole(typed: str) -> int:
-    if not (typed.isascii() and typed.isdigit()) or not 1 <= int(typed[:12]) <= _MOST or len(typed) > 12:
-        raise ArgumentTypeError(f"{typed[:40]!r} is no whole number from 1 to {_MOST}")
-    return int(typed)
+def _parse_positive_int(text: str) -> int:
+    if not (text.isascii() and text.isdigit()) or not 1 <= int(text[:12]) <= _MAX_INTEGER or len(text) > 12:
+        raise ArgumentTypeError(f"{text[:40]!r} is no whole number from 1 to {_MAX_INTEGER}")
+    return int(text)
 
 
-def run(options: Namespace) -> int:
+def run_subcommand(options: Namespace) -> int:
     """Run `count` or `draw`, print the result, and return the exit code."""
-    from bot.app.process import write
+    from bot.app.process import write_output
 
     try:
-        write(_count(options) if options.command == "count" else _draw(options))
+        write_output(_run_count(options) if options.command == "count" else _run_draw(options))
     except CommandError as error:
-        print(f"convenor {options.command}: {_plain(error.text)}", file=sys.stderr)
-        return _REFUSED
+        print(f"convenor {options.command}: {_format_plain(error.text)}", file=sys.stderr)
+        return _EXIT_INVALID_INPUT
     return 0
 
 
 # Count
 
 
-def _count(options: Namespace) -> str:
+def _run_count(options: Namespace) -> str:
     """Count the ballot file and return the output. Raise CommandError for invalid input."""
-    from commands.polls.tally.ballot_files import read
-    from commands.polls.tally.json_output import as_data
-    from commands.polls.tally.methods import count, rule_named
-    from commands.polls.tally.views import page
+    from commands.polls.tally.ballot_files import parse_ballot_file
+    from commands.polls.tally.json_output import serialize_tally
+    from commands.polls.tally.methods import count_by_rule, get_counting_rule
+    from commands.polls.tally.views import render_tally
 
-    rule_named(options.rule)
-    election = _with_terms(read(_text(options.file)), options)
-    outcome = count(election, options.rule, options.source)
+    get_counting_rule(options.rule)
+    election = _apply_options(parse_ballot_file(_read_text(options.file)), options)
+    outcome = count_by_rule(election, options.rule, options.source)
     if options.json:
-        return _json(as_data(election, options.rule, outcome))
-    return _page(page(election, options.rule, outcome))
+        return _format_json(serialize_tally(election, options.rule, outcome))
+    return _format_blocks(render_tally(election, options.rule, outcome))
 
 
-def _with_terms(election: BallotSet, options: Namespace) -> BallotSet:
+def _apply_options(election: BallotSet, options: Namespace) -> BallotSet:
     """Override the file's counting options with those from the command line."""
     values: dict[str, Any] = {
         "voters": options.voters,
         "quorum": options.quorum,
         "motion": options.motion,
-        "majorities": tuple(_majority(election, text) for text in options.majority) or None,
+        "majorities": tuple(_parse_majority(election, text) for text in options.majority) or None,
         "unranked_last": None if options.unranked is None else options.unranked == "last",
     }
     for name, parameter, text in (
         ("default", "default", options.default),
         ("casting_vote", "casting-vote", options.casting_vote),
     ):
-        values[name] = None if text is None else _option(election, parameter, text)
+        values[name] = None if text is None else _get_option_index(election, parameter, text)
     count_options = replace(
-        election.terms, **{key: value for key, value in values.items() if value is not None}
+        election.count_options, **{key: value for key, value in values.items() if value is not None}
     )
-    return replace(election, seats=options.seats or election.seats, terms=count_options)
+    return replace(election, seats=options.seats or election.seats, count_options=count_options)
 
 
-def _option(election: BallotSet, parameter: str, typed: str) -> int:
+def _get_option_index(election: BallotSet, parameter: str, text: str) -> int:
     """Return the index of an option that is given by name, or by its number from 1."""
-    if typed in election.options:
-        return election.options.index(typed)
-    if typed.isascii() and typed.isdigit() and len(typed) < 5 and 1 <= int(typed) <= len(election.options):
-        return int(typed) - 1
+    if text in election.options:
+        return election.options.index(text)
+    if text.isascii() and text.isdigit() and len(text) < 5 and 1 <= int(text) <= len(election.options):
+        return int(text) - 1
     raise invalid_argument(
         parameter,
         Text(
             "There is no option {typed}. The options: {options}.",
-            typed=typed[:80],
-            options=election.shown(*range(len(election.options))),
+            typed=text[:80],
+            options=election.format_options(*range(len(election.options))),
         ),
     )
 
 
-def _majority(election: BallotSet, argument: str) -> tuple[int, Fraction]:
+def _parse_majority(election: BallotSet, argument: str) -> tuple[int, Fraction]:
     """Parse `Option=3:1` or `Option=3` into the option's index and its ratio."""
     from bot.models.charter_values import parse_ratio
 
     name, _, ratio = argument.rpartition("=")
-    option = _option(election, "majority", name.strip())
+    option = _get_option_index(election, "majority", name.strip())
     try:
         return option, parse_ratio(ratio if ":" in ratio else f"{ratio}:1")
     except ValueError:
@@ -189,28 +201,34 @@ def _majority(election: BallotSet, argument: str) -> tuple[int, Fraction]:
 # Draw
 
 
-def _draw(options: Namespace) -> str:
+def _run_draw(options: Namespace) -> str:
     """Perform the draw and return the output. Raise CommandError for invalid input."""
-    from bot.models.random_draw import MOST, bits_needed, draw, key_of, read_pool
+    from bot.models.random_draw import (
+        MAX_POOL_SIZE,
+        count_entropy_bits,
+        draw_picks,
+        make_draw_key,
+        parse_pool,
+    )
 
-    names = None if options.pool is None else read_pool(_text(options.pool))
+    names = None if options.pool is None else parse_pool(_read_text(options.pool))
     size = options.pool_size if names is None else len(names)
-    if size > MOST:
-        raise invalid_argument("pool-size", Text("A pool has {most} at most.", most=MOST))
+    if size > MAX_POOL_SIZE:
+        raise invalid_argument("pool-size", Text("A pool has {most} at most.", most=MAX_POOL_SIZE))
     if options.pick > size:
         raise invalid_argument(
             "pick", Text("{picks} cannot be drawn from {size}.", picks=options.pick, size=size)
         )
-    key = key_of(options.source)
-    picks, bits = draw(key, size, options.pick), bits_needed(size, options.pick)
+    key = make_draw_key(options.source)
+    picks, bits = draw_picks(key, size, options.pick), count_entropy_bits(size, options.pick)
     if not options.json:
-        return _page(_drawn(size, key, bits, picks, names))
+        return _format_blocks(_render_draw(size, key, bits, picks, names))
     rows = [{**asdict(pick), "name": names[pick.selected - 1] if names else None} for pick in picks]
-    return _json({"pool": size, "key": key, "bits_needed": bits, "picks": rows})
+    return _format_json({"pool": size, "key": key, "bits_needed": bits, "picks": rows})
 
 
-def _drawn(
-    size: int, key: str, bits: int, picks: Sequence[Pick], names: Sequence[str] | None
+def _render_draw(
+    size: int, key: str, bits: int, picks: Sequence[DrawPick], names: Sequence[str] | None
 ) -> tuple[Block, ...]:
     from bot.blocks import FieldList, Paragraph, Table
 
@@ -219,7 +237,7 @@ def _drawn(
         (
             Text("{pick}", pick=pick.index),
             Text("{number}", number=pick.selected),
-            *((verbatim(names[pick.selected - 1]),) if names else ()),
+            *((verbatim_text(names[pick.selected - 1]),) if names else ()),
         )
         for pick in picks
     )
@@ -239,15 +257,15 @@ def _drawn(
 # Helpers
 
 
-def _text(file: str) -> str:
+def _read_text(file: str) -> str:
     """Read a file of limited size, or standard input for "-". Raise CommandError if that fails."""
-    from commands.polls.tally.ballot_files import LARGEST, decode
+    from commands.polls.tally.ballot_files import MAX_BALLOT_FILE_BYTES, decode_ballot_file
 
     try:
         if file == "-":
-            return decode(sys.stdin.buffer.read(LARGEST + 1))
+            return decode_ballot_file(sys.stdin.buffer.read(MAX_BALLOT_FILE_BYTES + 1))
         with Path(file).open("rb") as stream:
-            return decode(stream.read(LARGEST + 1))
+            return decode_ballot_file(stream.read(MAX_BALLOT_FILE_BYTES + 1))
     except (OSError, ValueError) as error:
         reason = error.strerror if isinstance(error, OSError) else None
         raise invalid_argument(
@@ -260,25 +278,25 @@ def _text(file: str) -> str:
         ) from error
 
 
-def _json(data: dict[str, Any]) -> str:
+def _format_json(data: dict[str, Any]) -> str:
     return f"{json.dumps(data, ensure_ascii=False, indent=1)}\n"
 
 
-def _page(blocks: Sequence[Block]) -> str:
+def _format_blocks(blocks: Sequence[Block]) -> str:
     """Render blocks as plain text, with long lines wrapped."""
-    from bot.app.process import language
+    from bot.app.process import get_terminal_language
     from bot.models.interactions import UserLocale
     from bot.rendering.plain_text import render_plain_text
-    from bot.rendering.text_width import WIDTH, display_width, wrap_lines
+    from bot.rendering.text_width import PAGE_WIDTH, display_width, wrap_lines
 
-    lines = render_plain_text(blocks, UserLocale(language())).split("\n")
-    wrapped = (wrap_lines(line, WIDTH) if display_width(line) > WIDTH else [line] for line in lines)
+    lines = render_plain_text(blocks, UserLocale(get_terminal_language())).split("\n")
+    wrapped = (wrap_lines(line, PAGE_WIDTH) if display_width(line) > PAGE_WIDTH else [line] for line in lines)
     return "\n".join(part for parts in wrapped for part in parts) + "\n"
 
 
-def _plain(words: LazyText) -> str:
-    from bot.app.process import language
+def _format_plain(text: LazyText) -> str:
+    from bot.app.process import get_terminal_language
     from bot.models.interactions import UserLocale
     from bot.rendering.formatter import PlainMarkup, format_text
 
-    return format_text(words, UserLocale(language()), PlainMarkup())
+    return format_text(text, UserLocale(get_terminal_language()), PlainMarkup())

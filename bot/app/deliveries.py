@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
     from bot.ports import Outage
-    from storage.account.delivery_log import LogEntry
+    from storage.account.delivery_log import DeliveryLogEntry
 
 DESCRIPTION: Final = "what became of reminders, digests and other notifications, and why"
 STATES: Final = ("held", "queued", "sent", "failed", "dropped")
@@ -62,14 +62,14 @@ def render_log(url: str, options: Namespace, now: datetime) -> str:
         _format_table(entries) if entries else ["No entries match. The log keeps 30 days: try --since 30d."]
     )
     lines += (
-        f"{outage.platform} has not accepted messages since {outage.since:%Y-%m-%d %H:%M} UTC."
+        f"{outage.platform} has not accepted messages since {outage.started_at:%Y-%m-%d %H:%M} UTC."
         " Queued messages are sent when it is back."
         for outage in outages
     )
     return "\n".join(lines) + "\n"
 
 
-def _read_log(url: str, since: datetime) -> tuple[Sequence[LogEntry], Sequence[Outage]]:
+def _read_log(url: str, since: datetime) -> tuple[Sequence[DeliveryLogEntry], Sequence[Outage]]:
     import asyncio
 
     from bot.app.plugins import load_capabilities
@@ -81,24 +81,26 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[LogEntry], Sequence[O
     database = Database(url)
     if database.path is not None and not database.path.exists():
         raise UnavailableError(f"There is no database at {database.path}. Say with --database where it is.")
-    database.prepare()
+    database.ensure_schema()
     store = Store(database, load_capabilities())
     try:
-        return asyncio.run(store.read(lambda tx: (delivery_log.list_log(tx, since), tx.outages())))
+        return asyncio.run(
+            store.read(lambda tx: (delivery_log.list_log_entries(tx, since), tx.list_outages()))
+        )
     finally:
         store.close()
 
 
-def _is_selected(entry: LogEntry, options: Namespace) -> bool:
+def _is_selected(entry: DeliveryLogEntry, options: Namespace) -> bool:
     return (
         entry.notification.state in (options.state or STATES)
-        and (options.person or "").casefold() in entry.person.casefold()
-        and (options.group or "").casefold() in entry.group.casefold()
+        and (options.person or "").casefold() in entry.person_name.casefold()
+        and (options.group or "").casefold() in entry.group_name.casefold()
         and (not options.item or options.item.casefold() == entry.notification.short_id.casefold())
     )
 
 
-def _get_time(entry: LogEntry) -> datetime:
+def _get_time(entry: DeliveryLogEntry) -> datetime:
     """Return when a held entry is due, or when any other reached its state."""
     notification = entry.notification
     return (
@@ -108,7 +110,7 @@ def _get_time(entry: LogEntry) -> datetime:
     )
 
 
-def _to_json(entry: LogEntry) -> dict[str, str | None]:
+def _to_json(entry: DeliveryLogEntry) -> dict[str, str | None]:
     notification = entry.notification
     times = {
         "send_at": notification.send_at,
@@ -120,24 +122,26 @@ def _to_json(entry: LogEntry) -> dict[str, str | None]:
         "reason": notification.reason,
         "kind": notification.kind,
         "item": notification.short_id or None,
-        "person": entry.person or None,
-        "group": entry.group or None,
+        "person": entry.person_name or None,
+        "group": entry.group_name or None,
         "platform": notification.address.partition(":")[0] or None,
         **{name: time.isoformat().replace("+00:00", "Z") if time else None for name, time in times.items()},
     }
 
 
-def _format_table(entries: Sequence[LogEntry]) -> list[str]:
-    from bot.rendering.delivery_log import REASONS
-    from bot.rendering.formatter import sanitize
+def _format_table(entries: Sequence[DeliveryLogEntry]) -> list[str]:
+    from bot.rendering.delivery_log import REASON_LABELS
+    from bot.rendering.formatter import sanitize_text
 
     rows: list[tuple[str, ...]] = [_HEADINGS]
     for entry in entries:
         notification = entry.notification
         # People choose these names, so they must not control the operator's terminal.
-        names = (" ".join(sanitize(name).split()) or "-" for name in (entry.person, entry.group))
+        names = (
+            " ".join(sanitize_text(name).split()) or "-" for name in (entry.person_name, entry.group_name)
+        )
         columns = f"{_get_time(entry):%Y-%m-%d %H:%M}", notification.state, notification.kind
-        reason = f"{notification.reason}: {REASONS[notification.reason].source}"
+        reason = f"{notification.reason}: {REASON_LABELS[notification.reason].source}"
         rows.append((*columns, notification.short_id or "-", *names, reason))
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]

@@ -14,23 +14,23 @@ if TYPE_CHECKING:
     from bot.models.members import Group
     from storage.session import UnitOfWork
 
-ABOUT: Final = "a group's calendar as an .ics file: deadlines, turns and due actions"
-SUFFIX: Final = ".ics"
-_ALWAYS: Final = datetime(1970, 1, 1, tzinfo=UTC)
-_NAMED: Final = 10
+DESCRIPTION: Final = "a group's calendar as an .ics file: deadlines, turns and due actions"
+CALENDAR_SUFFIX: Final = ".ics"
+_EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
+_MAX_LISTED_GROUPS: Final = 10
 """The number of groups that an error message lists."""
 
 
-class NoGroup(Exception):
+class GroupLookupError(Exception):
     """The database is missing, or the name matches no group or several. The message lists the candidates."""
 
 
 @frozen
-class Exported:
+class CalendarExport:
     """A group's calendar as the content of an iCalendar file."""
 
-    group: str
-    count: int
+    group_name: str
+    event_count: int
     content: bytes
 
 
@@ -40,7 +40,7 @@ def add_arguments(parser: ArgumentParser) -> None:
     parser.add_argument("--out", required=True, metavar="FILE.ics", help="the file to write")
 
 
-def export(url: str, name: str) -> Exported:
+def export_calendar(url: str, name: str) -> CalendarExport:
     """Render the calendar of the group with the given name or key.
 
     Raises:
@@ -56,29 +56,31 @@ def export(url: str, name: str) -> Exported:
 
     database = Database(url)
     if database.path is not None and not database.path.exists():
-        raise NoGroup(f"There is no database at {database.path}. Say with --database where it is.")
-    database.prepare()
+        raise GroupLookupError(f"There is no database at {database.path}. Say with --database where it is.")
+    database.ensure_schema()
     store = Store(database, load_capabilities())
     try:
-        group, events = asyncio.run(store.read(lambda tx: _look(tx, name)))
+        group, events = asyncio.run(store.read(lambda tx: _load_events(tx, name)))
     finally:
         store.close()
-    return Exported(group.name, len(events), render_calendar(events, group.name, group.reader))
+    return CalendarExport(group.name, len(events), render_calendar(events, group.name, group.locale))
 
 
-def _look(tx: UnitOfWork, name: str) -> tuple[Group, list[CalendarEvent]]:
-    from bot.app.plugins import all_features
+def _load_events(tx: UnitOfWork, name: str) -> tuple[Group, list[CalendarEvent]]:
+    from bot.app.plugins import load_features
     from storage.groups import groups
 
-    candidates = groups.called(tx, name)
+    candidates = groups.list_by_name_or_key(tx, name)
     # A closed group counts only if no other has the name.
-    matches = [group for group in candidates if group.stage != "closed"] or candidates
+    matches = [group for group in candidates if group.status != "closed"] or candidates
     if len(matches) > 1:
         keys = ", ".join(group.key for group in matches)
-        raise NoGroup(f"Several groups are called “{name}”. Give the key of the one you mean: {keys}.")
+        raise GroupLookupError(
+            f"Several groups are called “{name}”. Give the key of the one you mean: {keys}."
+        )
     if not matches:
-        names = ", ".join(groups.names(tx, _NAMED)) or "none"
-        raise NoGroup(f"There is no group “{name}” in this database. It has: {names}.")
+        names = ", ".join(groups.list_group_names(tx, _MAX_LISTED_GROUPS)) or "none"
+        raise GroupLookupError(f"There is no group “{name}” in this database. It has: {names}.")
     group = matches[0]
-    calendars = hooks.calendar_events.select(hook for feature in all_features() for hook in feature.hooks)
-    return group, [event for calendar in calendars for event in calendar(tx, group.id, _ALWAYS)]
+    calendars = hooks.calendar_events.select(hook for feature in load_features() for hook in feature.hooks)
+    return group, [event for calendar in calendars for event in calendar(tx, group.id, _EPOCH)]

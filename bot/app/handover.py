@@ -22,42 +22,46 @@ from storage.db.database import Database
 _EMPTY_ROW = re.compile(r"<td>([^<]+)</td>\n<td></td>")
 
 
-def page(settings: Settings, database: Database, findings: Sequence[CheckResult], now: datetime) -> str:
+def render_handover_page(
+    settings: Settings, database: Database, results: Sequence[CheckResult], now: datetime
+) -> str:
     """Render the handover guide as a self-contained HTML file. It contains no passwords or keys."""
-    facts = _facts(settings, database, findings, now)
+    facts = _collect_facts(settings, database, results, now)
 
     def fill_row(row: re.Match[str]) -> str:
         return f"<td>{row[1]}</td>\n<td>{'<br>'.join(map(escape, facts.get(row[1], '').splitlines()))}</td>"
 
     layout = PageLayout(settings.operator or "")
-    text = (guides.FOLDER / "guides" / "handover.md").read_text("utf-8")
-    html = guides.Guides(layout).page(text, f"{guides.ROOT}/guides/handover").decode()
+    text = (guides.DOCS_DIR / "guides" / "handover.md").read_text("utf-8")
+    html = guides.GuidePages(layout).render_guide(text, f"{guides.HELP_PATH}/guides/handover").decode()
     html = re.sub(
         r'<link rel="stylesheet" href="/help/[^>]*>',
-        lambda _: f"<style>{guides.SHEET.decode()}</style>",
+        lambda _: f"<style>{guides.GUIDES_CSS.decode()}</style>",
         html,
     )
     response = HttpResponse(200, _EMPTY_ROW.sub(fill_row, html).encode())
-    return layout.alone(response, settings.web_url or "", "handover.html").body.decode()
+    return layout.make_download(response, settings.web_url or "", "handover.html").body.decode()
 
 
-def _facts(
-    settings: Settings, database: Database, findings: Sequence[CheckResult], now: datetime
+def _collect_facts(
+    settings: Settings, database: Database, results: Sequence[CheckResult], now: datetime
 ) -> Mapping[str, str]:
     """Return the values for the guide's table, keyed by the first cell of their row."""
-    problems = [f"{result.about}: {result.found}. {result.mend}" for result in findings if result.mend]
-    warnings = [f"{result.about}: {result.found}" for result in findings if result.unsure]
-    coordinators = health.coordinators(database)
+    problems = [f"{result.subject}: {result.finding}. {result.remedy}" for result in results if result.remedy]
+    warnings = [f"{result.subject}: {result.finding}" for result in results if result.is_inconclusive]
+    coordinators = health.list_coordinator_counts(database)
     single_coordinator_groups = [name for name, number in coordinators if number < 2]
     return {
         "Filled in on": f"{now:%Y-%m-%d %H:%M} UTC, by Convenor {__version__}",
         "Who runs it": settings.operator or "Nobody is named. Set CONVENOR_OPERATOR.",
         "Address": settings.web_url or "None.",
         "Sender of e-mails": settings.mail_from or "None.",
-        "Mail server": _account(settings.smtp_url),
-        "Mailbox for answers": _account(settings.imap_url),
+        "Mail server": _describe_account(settings.smtp_url),
+        "Mailbox for answers": _describe_account(settings.imap_url),
         "Chats": ", ".join(name for name in settings.platforms if name != "e-mail") or "None.",
-        "Database": str(database.path.resolve()) if database.path else _account(settings.database_url),
+        "Database": str(database.path.resolve())
+        if database.path
+        else _describe_account(settings.database_url),
         "Secret key": "It is set, as CONVENOR_SECRET_KEY." if settings.secret_key else "None.",
         "Alerts go to": urlsplit(settings.alert_url.get_secret_value()).hostname or ""
         if settings.alert_url
@@ -69,7 +73,7 @@ def _facts(
     }
 
 
-def _account(url: SecretStr | None) -> str:
+def _describe_account(url: SecretStr | None) -> str:
     """Return the host and the user name of a URL, without the password."""
     if url is None:
         return "None."

@@ -8,7 +8,7 @@ from importlib.metadata import EntryPoint, entry_points
 from typing import TYPE_CHECKING, Any
 
 from bot.addresses import WEB_PLATFORM
-from bot.engine.platform import Platform, SettingsError
+from bot.engine.platform import Platform, PlatformSettingsError
 from bot.models.interactions import CapabilityRegistry, PlatformCapabilities
 
 if TYPE_CHECKING:
@@ -20,18 +20,18 @@ if TYPE_CHECKING:
 
     MakePlatform = Callable[[Settings, Mapping[str, CommandSignature], Clock], Platform[UnitOfWork]]
 
-FEATURES = "convenor.features"
-PLATFORMS = "convenor.platforms"
-OUR_PLATFORMS = ("console", "discord", "slack", "web", "webhook")
+FEATURE_ENTRY_POINTS = "convenor.features"
+PLATFORM_ENTRY_POINTS = "convenor.platforms"
+BUILT_IN_PLATFORMS = ("console", "discord", "slack", "web", "webhook")
 
 
-def installed(group: str) -> list[EntryPoint]:
+def list_entry_points(group: str) -> list[EntryPoint]:
     """List the installed entry points of a group, sorted by name, without importing them."""
     return sorted(entry_points(group=group), key=lambda entry: entry.name)
 
 
 @cache
-def all_features() -> tuple[Feature[UnitOfWork], ...]:
+def load_features() -> tuple[Feature[UnitOfWork], ...]:
     """Load the built-in features, followed by those of plugins.
 
     Raises:
@@ -42,27 +42,29 @@ def all_features() -> tuple[Feature[UnitOfWork], ...]:
     from commands import FEATURES as OURS
 
     features = OURS
-    for entry in installed(FEATURES):
+    for entry in list_entry_points(FEATURE_ENTRY_POINTS):
         # Check before importing: clashing tables would give an obscure error.
-        _must_be_free(entry, entry.name, features)
-        feature = _load(entry)
+        _require_unused_name(entry, entry.name, features)
+        feature = _load_entry_point(entry)
         if not isinstance(feature, Feature):
-            raise _unusable(entry, f"{entry.value} is no Feature")
-        _must_be_free(entry, feature.name, features)
+            raise _make_plugin_error(entry, f"{entry.value} is no Feature")
+        _require_unused_name(entry, feature.name, features)
         features = (*features, feature)
         try:
             Registry(features)
         except ValueError as error:
-            raise _unusable(entry, str(error)) from error
+            raise _make_plugin_error(entry, str(error)) from error
     return features
 
 
-def _must_be_free(entry: EntryPoint, name: str, features: tuple[Feature[UnitOfWork], ...]) -> None:
+def _require_unused_name(entry: EntryPoint, name: str, features: tuple[Feature[UnitOfWork], ...]) -> None:
     if any(feature.name == name for feature in features):
-        raise _unusable(entry, f"there is a feature {name!r} already, so this one needs another name")
+        raise _make_plugin_error(
+            entry, f"there is a feature {name!r} already, so this one needs another name"
+        )
 
 
-def outside_platforms(
+def load_plugin_platforms(
     settings: Settings, commands: Mapping[str, CommandSignature], clock: Clock
 ) -> Iterator[Platform[UnitOfWork]]:
     """Build the platforms that plugins provide.
@@ -70,11 +72,11 @@ def outside_platforms(
     Raises:
         SettingsError: A plugin cannot be loaded, or its platform's name differs from that of its entry point.
     """
-    for entry in installed(PLATFORMS):
+    for entry in list_entry_points(PLATFORM_ENTRY_POINTS):
         make = _load_platform(entry)
         platform = make(settings, commands, clock)
         if platform.name != entry.name:
-            raise _unusable(
+            raise _make_plugin_error(
                 entry, f"its platform is called {platform.name!r}, and its entry point {entry.name!r}"
             )
         yield platform
@@ -95,28 +97,32 @@ def load_capabilities() -> CapabilityRegistry:
     from adapters.web.capabilities import CAPABILITIES as WEB
 
     by_platform = {"console": CONSOLE, "discord": DISCORD, "slack": SLACK, WEB_PLATFORM: WEB}
-    for entry in installed(PLATFORMS):
+    for entry in list_entry_points(PLATFORM_ENTRY_POINTS):
         declared = getattr(_load_platform(entry), "capabilities", PlatformCapabilities())
         if not isinstance(declared, PlatformCapabilities):
-            raise _unusable(entry, f"{entry.value}.capabilities is not a PlatformCapabilities")
+            raise _make_plugin_error(entry, f"{entry.value}.capabilities is not a PlatformCapabilities")
         by_platform[entry.name] = declared
     return CapabilityRegistry(by_platform)
 
 
 def _load_platform(entry: EntryPoint) -> MakePlatform:
-    if entry.name in OUR_PLATFORMS:
-        raise _unusable(entry, f"there is a platform {entry.name!r} already")
-    make: MakePlatform = _load(entry)
+    if entry.name in BUILT_IN_PLATFORMS:
+        raise _make_plugin_error(entry, f"there is a platform {entry.name!r} already")
+    make: MakePlatform = _load_entry_point(entry)
     return make
 
 
-def _load(entry: EntryPoint) -> Any:
+def _load_entry_point(entry: EntryPoint) -> Any:
     try:
         return entry.load()
     except Exception as error:
-        raise _unusable(entry, f"{entry.value} cannot be loaded ({type(error).__name__}: {error})") from error
+        raise _make_plugin_error(
+            entry, f"{entry.value} cannot be loaded ({type(error).__name__}: {error})"
+        ) from error
 
 
-def _unusable(entry: EntryPoint, why: str) -> SettingsError:
+def _make_plugin_error(entry: EntryPoint, reason: str) -> PlatformSettingsError:
     package = entry.dist.name if entry.dist else entry.name
-    return SettingsError(f"The package {package} cannot be used: {why}. Update it, or uninstall it.")
+    return PlatformSettingsError(
+        f"The package {package} cannot be used: {reason}. Update it, or uninstall it."
+    )

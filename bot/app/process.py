@@ -18,18 +18,18 @@ DELIVERY_LOGGERS = ("bot.jobs", "storage.account.delivery_log")
 """The loggers whose INFO lines record jobs, notifications and messages."""
 
 
-class Ended(Exception):
+class TerminatedError(Exception):
     """The process received SIGTERM or SIGHUP."""
 
-    def __init__(self, number: int) -> None:
-        self.number = number
+    def __init__(self, signal_number: int) -> None:
+        self.signal_number = signal_number
 
 
-class Unwritable(Exception):
+class OutputError(Exception):
     """Standard output cannot be written. The message says why."""
 
 
-def settle_streams() -> None:
+def configure_streams() -> None:
     """Make the output streams use UTF-8 in any locale, and replace closed streams with the null device."""
     from io import TextIOWrapper
 
@@ -42,7 +42,7 @@ def settle_streams() -> None:
             stream.reconfigure(encoding="utf-8", errors="backslashreplace")
 
 
-def write(text: str) -> None:
+def write_output(text: str) -> None:
     """Write to standard output and flush it, because another program may be reading.
 
     Raises:
@@ -55,15 +55,15 @@ def write(text: str) -> None:
     except BrokenPipeError:
         raise
     except OSError as error:
-        raise Unwritable(f"The output cannot be written: {error.strerror}.") from error
+        raise OutputError(f"The output cannot be written: {error.strerror}.") from error
 
 
-def give_up_output() -> None:
+def discard_output() -> None:
     """Redirect standard output to the null device, so that flushing it at exit cannot fail again."""
     os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
 
 
-def language() -> str:
+def get_terminal_language() -> str:
     """Return the language code from the locale environment variables, or "en" if they name none."""
     variables = ("LC_ALL", "LC_MESSAGES", "LANG")
     setting = next((value for name in variables if (value := os.environ.get(name))), "")
@@ -71,7 +71,7 @@ def language() -> str:
     return "en" if code in ("", "C", "POSIX") else code
 
 
-def state_folder() -> Path | None:
+def make_state_folder() -> Path | None:
     """Create and return the XDG state directory for the log file, or return None if that is impossible."""
     with suppress(OSError, RuntimeError):
         home = os.environ.get("XDG_STATE_HOME") or Path.home() / ".local" / "state"
@@ -81,7 +81,7 @@ def state_folder() -> Path | None:
     return None
 
 
-def log(verbose: bool, file: Path | None = None, *, deliveries: bool = False) -> None:
+def configure_logging(verbose: bool, file: Path | None = None, *, deliveries: bool = False) -> None:
     """Configure logging to standard error. What people type is never logged.
 
     Args:
@@ -98,7 +98,7 @@ def log(verbose: bool, file: Path | None = None, *, deliveries: bool = False) ->
             file.chmod(0o600)  # An existing log file may have wider permissions.
             handler = logging.FileHandler(file, encoding="utf-8")
     line_format = "%(asctime)s %(levelname)s %(name)s %(action)s: %(message)s"
-    handler.addFilter(seldom())
+    handler.addFilter(make_rate_limit_filter())
     handler.setFormatter(logging.Formatter(line_format, defaults={"action": "-"}))
     logging.basicConfig(level=logging.INFO if verbose else logging.WARNING, handlers=[handler])
     # APScheduler reports every run, and warns whenever a job outlasts its interval. Both are normal here.
@@ -108,7 +108,7 @@ def log(verbose: bool, file: Path | None = None, *, deliveries: bool = False) ->
             logging.getLogger(name).setLevel(logging.INFO)
 
 
-def seldom() -> Callable[[logging.LogRecord], bool]:
+def make_rate_limit_filter() -> Callable[[logging.LogRecord], bool]:
     """Build a log filter that passes each message five times a minute, so that a flood cannot fill the disk.
 
     Delivery lines are never dropped.
@@ -132,7 +132,7 @@ def seldom() -> Callable[[logging.LogRecord], bool]:
     return should_log
 
 
-def run_to_the_end(work: Coroutine[Any, Any, None]) -> None:
+def run_until_signal(work: Coroutine[Any, Any, None]) -> None:
     """Run a coroutine to completion. A signal cancels it and lets it clean up.
 
     Raises:
@@ -160,5 +160,5 @@ def run_to_the_end(work: Coroutine[Any, Any, None]) -> None:
         asyncio.run(run_with_handlers())
     except asyncio.CancelledError:
         if received:
-            raise Ended(received[0]) from None
+            raise TerminatedError(received[0]) from None
         raise

@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from bot.addresses import ChannelRef
-from bot.app.bootstrap import build
+from bot.app.bootstrap import build_app
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.models.interactions import Request, RequestSource, SystemActor
@@ -16,7 +16,7 @@ from commands.general.audit.handlers import after_restore
 from storage.account import delivery_log, linking, revocations
 from storage.db import restore_check
 from storage.db.database import Database
-from storage.db.restore_check import last_moment
+from storage.db.restore_check import find_last_entry_time
 from storage.engine import outbox
 from storage.groups import groups
 from storage.integrations import recipients, tokens
@@ -28,24 +28,26 @@ if TYPE_CHECKING:
     from storage.session import UnitOfWork
 
 
-class NoCopy(Exception):
+class NotABackupError(Exception):
     """The database is missing, or is the live one rather than a backup. The message says what to do."""
 
 
 @frozen
-class Restored:
+class RestoreResult:
     """The summary of a restore."""
 
-    since: datetime
+    lost_since: datetime
     """The time of the backup. Everything that happened later is lost."""
-    groups: int
+    group_count: int
     revoked_tokens: int
 
 
-_HERE = ChannelRef("clock", "", "@clock")
+_SCHEDULER_CHANNEL = ChannelRef("clock", "", "@clock")
 
 
-async def restore(url: str, since: datetime | None, clock: OffsetClock | VirtualClock) -> Restored:
+async def restore_backup(
+    url: str, since: datetime | None, clock: OffsetClock | VirtualClock
+) -> RestoreResult:
     """Make a backup the live database: revoke access, reopen voting and notify each group.
 
     An interrupted restore can be run again.
@@ -61,25 +63,25 @@ async def restore(url: str, since: datetime | None, clock: OffsetClock | Virtual
     """
     path = Database(url).path
     if path is not None and not path.exists():
-        raise NoCopy(f"There is no database at {path}. Put the backup there first.")
-    app = build(url, {}, clock=clock, restores=True)
+        raise NotABackupError(f"There is no database at {path}. Put the backup there first.")
+    app = build_app(url, {}, clock=clock, allow_backup=True)
     try:
-        since = since or restore_check.lost_since(app.database)
+        since = since or restore_check.find_backup_time(app.database)
         if since is None:
-            raise NoCopy(
+            raise NotABackupError(
                 "This database is no copy, as far as Convenor can see. If it is one, say from when:"
                 " convenor restore --since 2026-12-01T14:00Z"
             )
         # Read the time before moving the clock: `since` may be in the future, and new links must work.
         now = clock.now()
-        clock.move_to(max(since, last_moment(app.database) or since))
-        restore_check.begin(app.database, since)
+        clock.advance_to(max(since, find_last_entry_time(app.database) or since))
+        restore_check.begin_restore(app.database, since)
         revoked_tokens = await app.store.write(lambda tx: _revoke_access(tx, now))
-        count = await _go_on(app, since)
+        count = await _restore_groups(app, since)
     finally:
         await app.close()
-    restore_check.settle(app.database)
-    return Restored(since, count, revoked_tokens)
+    restore_check.finish_restore(app.database)
+    return RestoreResult(since, count, revoked_tokens)
 
 
 def _revoke_access(tx: UnitOfWork, now: datetime) -> int:
@@ -87,34 +89,36 @@ def _revoke_access(tx: UnitOfWork, now: datetime) -> int:
     revocations.revoke_all(tx, now)
     linking.delete_all_codes(tx)
     recipients.pause_all(tx)
-    return tokens.delete_all(tx)
+    return tokens.delete_all_tokens(tx)
 
 
-async def _go_on(app: App, since: datetime) -> int:
+async def _restore_groups(app: App, since: datetime) -> int:
     """Restore and notify all groups, and return their number."""
     await app.start()
-    await app.store.write(lambda tx: outbox.doubt_unposted(tx, app.clock.now()))
-    group_ids = await app.store.read(groups.ids)
+    await app.store.write(lambda tx: outbox.mark_unposted_uncertain(tx, app.clock.now()))
+    group_ids = await app.store.read(groups.list_group_ids)
     for group_id in group_ids:
         await app.store.write(partial(_restore_group, app, group_id, since), long=True)
     # Run overdue jobs but drop their messages: people have had them, or get the one notice below.
     await app.scheduler.run_pending()
-    await app.store.write(lambda tx: outbox.drop_due(tx, app.clock.now()), long=True)
+    await app.store.write(lambda tx: outbox.delete_due_messages(tx, app.clock.now()), long=True)
     await app.store.write(lambda tx: delivery_log.drop_unqueued(tx, app.clock.now()), long=True)
     for group_id in group_ids:
-        await app.store.write(partial(_tell_group, app, group_id), long=True)
+        await app.store.write(partial(_notify_group, app, group_id), long=True)
     return len(group_ids)
 
 
 def _restore_group(app: App, group_id: int, since: datetime, tx: UnitOfWork) -> None:
-    after_restore.restore(_call(app, tx, group_id), since)
+    after_restore.record_restore(_make_context(app, tx, group_id), since)
 
 
-def _tell_group(app: App, group_id: int, tx: UnitOfWork) -> None:
-    after_restore.tell(_call(app, tx, group_id))
+def _notify_group(app: App, group_id: int, tx: UnitOfWork) -> None:
+    after_restore.announce_restore(_make_context(app, tx, group_id))
 
 
-def _call(app: App, tx: UnitOfWork, group_id: int) -> CommandContext[UnitOfWork]:
+def _make_context(app: App, tx: UnitOfWork, group_id: int) -> CommandContext[UnitOfWork]:
     people.lock_group(tx, group_id)
-    ctx = app.engine.make_context(tx, Request("", SystemActor.CLOCK, _HERE, RequestSource.CLOCK), {})
-    return ctx.within(CallerInfo(ctx.person, people.get_group(tx, group_id), None))
+    ctx = app.engine.make_context(
+        tx, Request("", SystemActor.SCHEDULER, _SCHEDULER_CHANNEL, RequestSource.SCHEDULER), {}
+    )
+    return ctx.for_group(CallerInfo(ctx.person_id, people.get_group(tx, group_id), None))

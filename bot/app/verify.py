@@ -10,9 +10,9 @@ from bot.frozen import frozen
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from bot.models.audit_export import PublishedRecord
+    from bot.models.audit_export import PublishedAuditLog
 
-ABOUT: Final = "check a record.json from a group's page: has anybody changed it?"
+DESCRIPTION: Final = "check a record.json from a group's page: has anybody changed it?"
 EXAMPLES: Final = """
 A file alone cannot show whether it was changed. Compare it with what you kept:
 
@@ -21,16 +21,16 @@ A file alone cannot show whether it was changed. Compare it with what you kept:
 """
 
 
-class Unfit(Exception):
+class IncompleteHashError(Exception):
     """The value of `--seen` is not a complete hash. The message says what is needed."""
 
 
 @frozen
-class Verdict:
+class VerificationResult:
     """The text to print, and whether no change to the audit log was found."""
 
     text: str
-    unchanged: bool
+    is_unchanged: bool
 
 
 def add_arguments(parser: ArgumentParser) -> None:
@@ -41,7 +41,7 @@ def add_arguments(parser: ArgumentParser) -> None:
     parser.add_argument("--seen", metavar="FINGERPRINT", help="one that you kept, with all its 64 signs")
 
 
-def verify(text: str, older: str | None, seen: str | None, now: datetime) -> Verdict:
+def verify_audit_file(text: str, older: str | None, seen: str | None, now: datetime) -> VerificationResult:
     """Check an audit log file, and compare it with what the user saved earlier.
 
     Args:
@@ -56,31 +56,46 @@ def verify(text: str, older: str | None, seen: str | None, now: datetime) -> Ver
     """
     from bot.models import audit_export
 
-    checkpoint = audit_export.read_fingerprint(seen) if seen is not None else None
+    checkpoint = audit_export.parse_checkpoint(seen) if seen is not None else None
     if seen is not None and checkpoint is None:
-        raise Unfit("--seen needs all 64 signs of a fingerprint, or its link: fewer could be forged.")
+        raise IncompleteHashError(
+            "--seen needs all 64 signs of a fingerprint, or its link: fewer could be forged."
+        )
     try:
-        log = audit_export.read(text)
-        unchanged_counts = [audit_export.find_seen(log, checkpoint)] if checkpoint is not None else []
-        unchanged_counts += [audit_export.compare(log, audit_export.read(older))] if older is not None else []
-    except audit_export.Changed as error:
-        return Verdict(f"Changed: {error}.", False)
-    return Verdict(_unchanged(log, max(unchanged_counts), now) if unchanged_counts else _alone(log), True)
+        log = audit_export.parse_audit_file(text)
+        unchanged_counts = (
+            [audit_export.compare_with_checkpoint(log, checkpoint)] if checkpoint is not None else []
+        )
+        unchanged_counts += (
+            [audit_export.compare_with_older_log(log, audit_export.parse_audit_file(older))]
+            if older is not None
+            else []
+        )
+    except audit_export.AuditLogChangedError as error:
+        return VerificationResult(f"Changed: {error}.", False)
+    return VerificationResult(
+        _format_unchanged(log, max(unchanged_counts), now) if unchanged_counts else _format_consistent(log),
+        True,
+    )
 
 
-def _unchanged(record: PublishedRecord, count: int, now: datetime) -> str:
+def _format_unchanged(log: PublishedAuditLog, count: int, now: datetime) -> str:
     from bot.i18n import catalog
 
-    last = record.last_moment(count)
-    since = f" since {catalog.short_day(last, 'en', year=last.year != now.year)}" if last else ""
+    last = log.find_last_timestamp(count)
+    since = (
+        f" since {catalog.format_abbreviated_date(last, 'en', with_year=last.year != now.year)}"
+        if last
+        else ""
+    )
     return f"Unchanged{since}: {'entry 1' if count == 1 else f'entries 1 to {count:,}'}."
 
 
-def _alone(record: PublishedRecord) -> str:
-    count = len(record.hashes)
+def _format_consistent(log: PublishedAuditLog) -> str:
+    count = len(log.hashes)
     return (
         f"{'1 entry fits' if count == 1 else f'{count:,} entries fit'} together."
-        f" {len(record.moments):,} can be read.\n"
+        f" {len(log.timestamps):,} can be read.\n"
         "Whether they were changed, only a fingerprint tells that you kept.\n"
-        f"The newest one, to keep: {record.newest}"
+        f"The newest one, to keep: {log.head}"
     )

@@ -33,7 +33,7 @@ The rules, each of which is tested:
 
 from bot.dates.parser import parse_datetime
 from bot.dates.results import AmbiguousDateError, DateCandidate, DateParseError, DayBoundary, InvalidDateError
-from bot.dates.timezones import known_zone, local_to_utc
+from bot.dates.timezones import find_timezone, local_to_utc
 
 __all__ = [
     "AmbiguousDateError",
@@ -41,7 +41,7 @@ __all__ = [
     "DateParseError",
     "DayBoundary",
     "InvalidDateError",
-    "known_zone",
+    "find_timezone",
     "local_to_utc",
     "parse_datetime",
 ]

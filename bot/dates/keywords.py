@@ -6,23 +6,20 @@ languages to their `typed.toml`. Spellings are lower case and may have several w
 """
 
 from __future__ import annotations
-from collections.abc import Collection
-from collections.abc import Iterator
-from collections.abc import Mapping
+
+from collections.abc import Collection, Iterator, Mapping
 from functools import cache
 from types import MappingProxyType
 from typing import Final
+
 from bot.frozen import frozen
-from bot.i18n.catalog import SOURCE_LANGUAGE
-from bot.i18n.catalog import fold_text
-from bot.i18n.input_words import get_input_languages
-from bot.i18n.input_words import vocabulary
-from bot.i18n.input_words import with_same
+from bot.i18n.catalog import SOURCE_LANGUAGE, fold_text
+from bot.i18n.input_words import get_input_languages, load_vocabulary, with_synonyms
 
 WEEKDAYS: Final = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
-ENGLISH: Final = {
-    "": f"{', '.join(with_same('please'))}, pretty please, inclusive, included, during the day, on, due, "
+ENGLISH_KEYWORDS: Final = {
+    "": f"{', '.join(with_synonyms('please'))}, pretty please, inclusive, included, during the day, on, due, "
     "due date, per, "
     "on the same day, on the hour, local time, my time, our time, no later than, not later than, "
     "at the latest, on or before, by or before, without fail",
@@ -169,8 +166,8 @@ ENGLISH: Final = {
     "unclear": "biweekly, bimonthly, biannual, biannually, biyearly, bi, semi, semimonthly, semiweekly, "
     "semiannually",
 }
-ENGLISH_ANSWERS: Final = {
-    "": f"{', '.join(with_same('thanks'))}, "
+ENGLISH_LENIENT_KEYWORDS: Final = {
+    "": f"{', '.join(with_synonyms('thanks'))}, "
     "for sure, then, tops, hopefully, yes, just, set it for, say, let's say, lets say, "
     "shall we say, let's do, lets do, how about, what about, make it, preferably, i think, would be good, "
     "would be great, works, is fine, closes, closing, latest, the latest, by latest, at latest, "
@@ -196,10 +193,10 @@ ENGLISH_ORDINALS: Final = (
 )
 ENGLISH_TENS: Final = "20 twenty, 30 thirty, 40 forty, 50 fifty, 60 sixty, 70 seventy, 80 eighty, 90 ninety"
 
-ENGLISH_SINCE: Final = "from, since, starting, starting from, starting on, as of"
+ENGLISH_START_PREFIXES: Final = "from, since, starting, starting from, starting on, as of"
 
 
-_SWITCHES: Final = (
+_GRAMMAR_FLAGS: Final = (
     "adjectives_follow",
     "month_leads",
     "before_follows",
@@ -219,19 +216,19 @@ class KeywordTable:
 
     spellings: Mapping[str, str]
     """The grammar terms for each normalised spelling."""
-    answers: Mapping[str, str]
+    lenient_spellings: Mapping[str, str]
     """`spellings`, plus the words that are accepted only where a date is expected."""
-    ordinals: frozenset[str]
+    ordinal_suffixes: frozenset[str]
     """The suffixes of ordinal numbers, such as the "th" of "15th"."""
-    since: Mapping[str, str]
+    start_prefixes: Mapping[str, str]
     """Prefixes that introduce a start date ("starting on"), each with the text that replaces it."""
-    before_zone: frozenset[str]
+    timezone_prefixes: frozenset[str]
     """Words that may come between a time and the name of its time zone."""
-    repeats: frozenset[str]
+    recurrence_prefixes: frozenset[str]
     """Words that mark the beginning of a recurrence in free text."""
-    longest: int
+    max_words: int
     """The number of words in the longest spelling."""
-    apart: Mapping[str, str]
+    split_patterns: Mapping[str, str]
     """Patterns and their replacements, applied before words are segmented in a script without spaces."""
     adjectives_follow: bool = False
     """Whether "next friday" is written "friday next"."""
@@ -263,67 +260,69 @@ class KeywordTable:
 def get_keywords(language: str) -> KeywordTable:
     """Return the keyword table of a language, building it on first use."""
     if language == SOURCE_LANGUAGE:
-        return _english()
-    table = vocabulary(language).table
+        return _build_english_table()
+    table = load_vocabulary(language).table
     dates, grammar = table.get("dates", {}), table.get("grammar", {})
     spellings = (
-        _numbers(
+        _build_number_words(
             grammar.get("numbers", ""),
             grammar.get("tens", ""),
-            joint=grammar.get("tens_joint", ""),
-            long_tens=_plain_words(grammar.get("long_tens", "")),
+            conjunction=grammar.get("tens_joint", ""),
+            long_tens=_parse_keyword_list(grammar.get("long_tens", "")),
         )
-        | _mondays(dates)
-        | _spellings({term: listed for term, listed in dates.items() if isinstance(listed, str)})
+        | _build_plural_weekdays(dates)
+        | _invert_keywords({term: listed for term, listed in dates.items() if isinstance(listed, str)})
     )
-    answers = spellings | _spellings(dates.get("asked", {}))
+    answers = spellings | _invert_keywords(dates.get("asked", {}))
     return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
-        longest=max((len(spelling.split()) for spelling in answers), default=0),
-        ordinals=_plain_words(grammar.get("ordinals", "")),
-        since={plain(words): left for words, left in grammar.get("since", {}).items()},
-        before_zone=_plain_words(grammar.get("before_zone", "")),
-        repeats=_plain_words(grammar.get("repeats", "")),
-        apart=grammar.get("apart", {}),
+        max_words=max((len(spelling.split()) for spelling in answers), default=0),
+        ordinal_suffixes=_parse_keyword_list(grammar.get("ordinals", "")),
+        start_prefixes={normalize_keyword(words): left for words, left in grammar.get("since", {}).items()},
+        timezone_prefixes=_parse_keyword_list(grammar.get("before_zone", "")),
+        recurrence_prefixes=_parse_keyword_list(grammar.get("repeats", "")),
+        split_patterns=grammar.get("apart", {}),
         prefixes=grammar.get("prefixes", ""),
-        **{name: True for name in _SWITCHES if grammar.get(name)},
+        **{name: True for name in _GRAMMAR_FLAGS if grammar.get(name)},
     )
 
 
-def _english() -> KeywordTable:
-    ordinals = _numbers(ENGLISH_ORDINALS, "20 twenty, 30 thirty")
+def _build_english_table() -> KeywordTable:
+    ordinals = _build_number_words(ENGLISH_ORDINALS, "20 twenty, 30 thirty")
     spellings = (
         {spelling: f"#{number}" for spelling, number in ordinals.items()}
-        | _numbers(ENGLISH_NUMBERS, ENGLISH_TENS)
-        | _mondays(ENGLISH)
-        | _spellings(ENGLISH)
+        | _build_number_words(ENGLISH_NUMBERS, ENGLISH_TENS)
+        | _build_plural_weekdays(ENGLISH_KEYWORDS)
+        | _invert_keywords(ENGLISH_KEYWORDS)
     )
-    answers = spellings | _spellings(ENGLISH_ANSWERS)
+    answers = spellings | _invert_keywords(ENGLISH_LENIENT_KEYWORDS)
     return KeywordTable(
         MappingProxyType(spellings),
         MappingProxyType(answers),
-        longest=max(len(spelling.split()) for spelling in answers),
-        ordinals=frozenset(("st", "nd", "rd", "th")),
-        since=dict.fromkeys(ENGLISH_SINCE.split(", "), ""),
-        before_zone=frozenset(("in",)),
-        repeats=frozenset(("every",)),
+        max_words=max(len(spelling.split()) for spelling in answers),
+        ordinal_suffixes=frozenset(("st", "nd", "rd", "th")),
+        start_prefixes=dict.fromkeys(ENGLISH_START_PREFIXES.split(", "), ""),
+        timezone_prefixes=frozenset(("in",)),
+        recurrence_prefixes=frozenset(("every",)),
         month_first=True,
         bare_hours=True,
-        apart={},
+        split_patterns={},
     )
 
 
-def plain(spelt: str) -> str:
+def normalize_keyword(spelling: str) -> str:
     """Normalise a keyword for lookup: lower case, without accents, apostrophes or hyphens."""
-    return " ".join(fold_text(spelt).replace("'", " ").replace("-", " ").split())
+    return " ".join(fold_text(spelling).replace("'", " ").replace("-", " ").split())
 
 
-def _plain_words(listed: str) -> frozenset[str]:
-    return frozenset(map(plain, listed.split(", "))) if listed else frozenset()
+def _parse_keyword_list(listed: str) -> frozenset[str]:
+    return frozenset(map(normalize_keyword, listed.split(", "))) if listed else frozenset()
 
 
-def _numbers(small: str, tens: str, *, joint: str = "", long_tens: Collection[str] = ()) -> dict[str, str]:
+def _build_number_words(
+    units: str, tens: str, *, conjunction: str = "", long_tens: Collection[str] = ()
+) -> dict[str, str]:
     """Map spelled-out numbers to their digits.
 
     Args:
@@ -332,27 +331,37 @@ def _numbers(small: str, tens: str, *, joint: str = "", long_tens: Collection[st
         conjunction: A word that may precede the unit, as in "vingt et un".
         long_tens: Tens that combine with 1 to 19, as "soixante" does.
     """
-    words = [plain(word) for word in small.split(", ") if word]
+    words = [normalize_keyword(word) for word in units.split(", ") if word]
     numbers = {word: str(number) for number, word in enumerate(words, 1)}
-    for digits, _, ten in (plain(entry).partition(" ") for entry in tens.split(", ") if entry):
+    for digits, _, ten in (normalize_keyword(entry).partition(" ") for entry in tens.split(", ") if entry):
         numbers[ten] = digits
         for unit, word in enumerate(words if ten in long_tens else words[:9], 1):
-            numbers[f"{ten} {word}"] = numbers[f"{ten} {joint} {word}"] = str(int(digits) + unit)
+            numbers[f"{ten} {word}"] = numbers[f"{ten} {conjunction} {word}"] = str(int(digits) + unit)
     return numbers
 
 
-def usual(*terms: str) -> Iterator[tuple[str, ...]]:
+def iter_preferred_spellings(*terms: str) -> Iterator[tuple[str, ...]]:
     """Yield the first spelling of each term, once for each input language that has all the terms."""
     for language in get_input_languages():
-        table = ENGLISH if language == SOURCE_LANGUAGE else vocabulary(language).table.get("dates", {})
+        table = (
+            ENGLISH_KEYWORDS
+            if language == SOURCE_LANGUAGE
+            else load_vocabulary(language).table.get("dates", {})
+        )
         if all(term in table for term in terms):
             yield tuple(table[term].partition(",")[0] for term in terms)
 
 
-def _spellings(ways_of: Mapping[str, str]) -> dict[str, str]:
-    return {plain(spelling): term for term, listed in ways_of.items() for spelling in listed.split(", ")}
+def _invert_keywords(table: Mapping[str, str]) -> dict[str, str]:
+    return {
+        normalize_keyword(spelling): term for term, listed in table.items() for spelling in listed.split(", ")
+    }
 
 
-def _mondays(ways_of: Mapping[str, str]) -> dict[str, str]:
+def _build_plural_weekdays(table: Mapping[str, str]) -> dict[str, str]:
     """Map plural weekdays to recurrences: "mondays" to "every mon"."""
-    return {f"{plain(ways_of[day].partition(',')[0])}s": f"every {day}" for day in WEEKDAYS if day in ways_of}
+    return {
+        f"{normalize_keyword(table[day].partition(',')[0])}s": f"every {day}"
+        for day in WEEKDAYS
+        if day in table
+    }

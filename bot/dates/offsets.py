@@ -8,12 +8,12 @@ from datetime import date, datetime, timedelta
 from itertools import pairwise
 from typing import Final
 
-from bot.dates.timezones import USUAL_WEEKEND
+from bot.dates.timezones import DEFAULT_WEEKEND
 from bot.frozen import frozen
 
-_MOST_WORKDAYS: Final = 1000
+_MAX_WORKDAYS: Final = 1000
 
-UNITS: Final = {
+UNIT_SIZES: Final = {
     "year": (12, 0, 0),
     "semester": (6, 0, 0),
     "quarter": (3, 0, 0),
@@ -27,8 +27,8 @@ UNITS: Final = {
 }
 """The size of each unit as (months, days, seconds). A larger unit always compares as greater."""
 _NUMBER: Final = r"\d{1,9}(?:[./]\d{1,2})?"
-_UNIT: Final = "(?:" + "|".join(UNITS) + r")\b"
-AMOUNTS: Final = (
+_UNIT: Final = "(?:" + "|".join(UNIT_SIZES) + r")\b"
+OFFSET_PATTERN: Final = (
     rf"(?:(?:and )?{_NUMBER} (?:half )?{_UNIT}(?: half\b)? ?)+(?:\d\d\b(?! [a-z]))?|\d+:\d\d hour|\d+ workday"
 )
 """A length of time in grammar terms."""
@@ -36,7 +36,7 @@ _AMOUNT: Final = re.compile(rf"(?:and )?({_NUMBER}) (half )?({_UNIT})( half)? ?"
 
 
 @frozen
-class Span:
+class CalendarOffset:
     """A length of time whose months and days follow the calendar, and whose seconds are elapsed time."""
 
     months: int = 0
@@ -44,22 +44,22 @@ class Span:
     seconds: int = 0
     workdays: int = 0
 
-    def moves_dates(self) -> bool:
+    def has_calendar_units(self) -> bool:
         """Return whether the offset includes months, days or working days."""
         return bool(self.months or self.days or self.workdays)
 
-    def on_calendar(self, wall: datetime) -> datetime:
+    def shift_local(self, local: datetime) -> datetime:
         """Add the months and then the days to a local time. The 31st is clamped in shorter months.
 
         Raises:
             OverflowError: The days lead outside the supported date range.
             ValueError: The months lead outside it.
         """
-        year, month = divmod(wall.year * 12 + wall.month - 1 + self.months, 12)
-        day = min(wall.day, monthrange(year, month + 1)[1])
-        return wall.replace(year=year, month=month + 1, day=day) + timedelta(days=self.days)
+        year, month = divmod(local.year * 12 + local.month - 1 + self.months, 12)
+        day = min(local.day, monthrange(year, month + 1)[1])
+        return local.replace(year=year, month=month + 1, day=day) + timedelta(days=self.days)
 
-    def after(self, day: date, weekend: frozenset[int] = USUAL_WEEKEND) -> date:
+    def add_to(self, day: date, weekend: frozenset[int] = DEFAULT_WEEKEND) -> date:
         """Return the date that is this offset after `day`, ignoring seconds.
 
         Working days skip the weekend, but not public holidays.
@@ -68,18 +68,18 @@ class Span:
             day += timedelta(1)
             while day.weekday() in weekend:
                 day += timedelta(1)
-        return self.on_calendar(datetime(day.year, day.month, day.day)).date()  # noqa: DTZ001 - a local date
+        return self.shift_local(datetime(day.year, day.month, day.day)).date()  # noqa: DTZ001 - a local date
 
-    def before(self, day: date, weekend: frozenset[int] = USUAL_WEEKEND) -> date:
+    def subtract_from(self, day: date, weekend: frozenset[int] = DEFAULT_WEEKEND) -> date:
         """Return the date that is this offset before `day`, ignoring seconds."""
         for _ in range(self.workdays):
             day -= timedelta(1)
             while day.weekday() in weekend:
                 day -= timedelta(1)
-        return Span(-self.months, -self.days).after(day)
+        return CalendarOffset(-self.months, -self.days).add_to(day)
 
 
-def spans(text: str) -> tuple[Span, ...]:
+def parse_offset_terms(text: str) -> tuple[CalendarOffset, ...]:
     """Parse text that matches `OFFSET_PATTERN` into its possible offsets.
 
     There are two where a language counts weeks in days ("huit jours"), and none if the text is invalid, for
@@ -87,12 +87,12 @@ def spans(text: str) -> tuple[Span, ...]:
     """
     if text.endswith("workday"):
         count = int(text.split(maxsplit=1)[0])
-        return (Span(workdays=count),) if 0 < count <= _MOST_WORKDAYS else ()
+        return (CalendarOffset(workdays=count),) if 0 < count <= _MAX_WORKDAYS else ()
     if ":" in text:
         hours, minutes = text.removesuffix(" hour").split(":")
-        return (Span(seconds=int(hours) * 3600 + int(minutes) * 60),) if int(minutes) < 60 else ()
+        return (CalendarOffset(seconds=int(hours) * 3600 + int(minutes) * 60),) if int(minutes) < 60 else ()
     amounts = [(match[1], bool(match[2] or match[4]), match[3]) for match in _AMOUNT.finditer(text)]
-    units = [UNITS[unit] for *_, unit in amounts]
+    units = [UNIT_SIZES[unit] for *_, unit in amounts]
     if any(later >= unit for unit, later in pairwise(units)):
         return ()
     trailing = re.search(r" (\d\d)$", text)  # The minutes of "2h30".
@@ -104,8 +104,8 @@ def spans(text: str) -> tuple[Span, ...]:
         total = [0.0, 0.0, float(extra_seconds)]
         for digits, half, unit in amounts:
             number = float(digits.split("/")[variant if "/" in digits else 0]) + (0.5 if half else 0)
-            total = [subtotal + number * size for subtotal, size in zip(total, UNITS[unit], strict=True)]
+            total = [subtotal + number * size for subtotal, size in zip(total, UNIT_SIZES[unit], strict=True)]
         if any(not amount.is_integer() for amount in total):
             return ()
-        offsets.append(Span(*(int(amount) for amount in total)))
+        offsets.append(CalendarOffset(*(int(amount) for amount in total)))
     return tuple(offsets)

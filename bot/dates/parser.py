@@ -1,53 +1,36 @@
 """The parser for complete date phrases, which combine a day, a time, a time zone and an offset in any order."""
 
 from __future__ import annotations
+
 import re
-from collections.abc import Iterator
-from collections.abc import Mapping
-from datetime import UTC
-from datetime import date
-from datetime import datetime
-from datetime import time
-from datetime import timedelta
+from collections.abc import Iterator, Mapping
+from datetime import UTC, date, datetime, time, timedelta
 from typing import Final
-from bot.dates.days import DAY_GROUPS
-from bot.dates.days import DAYS
-from bot.dates.days import Days
+
+from bot.dates.days import DAY_GROUPS, DAY_PATTERNS, DayResolver
 from bot.dates.keywords import get_keywords
-from bot.dates.offsets import AMOUNTS
-from bot.dates.offsets import spans
-from bot.dates.results import AmbiguousDateError
-from bot.dates.results import DateCandidate
-from bot.dates.results import DateParseError
-from bot.dates.results import DayBoundary
-from bot.dates.results import InvalidDateError
-from bot.dates.times import END_OF_DAY
-from bot.dates.times import HOUR_GROUPS
-from bot.dates.times import HOURS
-from bot.dates.times import PARTS
-from bot.dates.times import stated
-from bot.dates.timezones import get_timezone
-from bot.dates.timezones import get_weekend_days
-from bot.dates.timezones import is_city
-from bot.dates.timezones import local_to_utc
-from bot.dates.timezones import meant_zones
-from bot.dates.timezones import zone_names
-from bot.dates.tokenizer import UNIT
-from bot.dates.tokenizer import fold
-from bot.dates.tokenizer import split
-from bot.dates.tokenizer import terms
-from bot.i18n.input_words import cache_per_language
-from bot.i18n.input_words import get_input_languages
-from bot.i18n.input_words import known
+from bot.dates.offsets import OFFSET_PATTERN, parse_offset_terms
+from bot.dates.results import AmbiguousDateError, DateCandidate, DateParseError, DayBoundary, InvalidDateError
+from bot.dates.times import DAY_PARTS, END_OF_DAY, TIME_GROUPS, TIME_PATTERNS, parse_time_of_day
+from bot.dates.timezones import (
+    get_timezone,
+    get_weekend_days,
+    is_city,
+    list_timezone_candidates,
+    list_timezone_keywords,
+    local_to_utc,
+)
+from bot.dates.tokenizer import UNIT_PATTERN, normalize_phrase, split_phrase, to_grammar_terms
+from bot.i18n.input_words import cache_per_language, get_input_languages, list_typing_languages
 
 _EARLIEST: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _LATEST: Final = datetime(9999, 12, 31, tzinfo=UTC)
-_LONGEST_ZONE: Final = 4
-_LONGEST_START: Final = 4
-_LONGEST_LABEL: Final = 5
-_AFTER_ZONE: Final = re.compile(r"^(?:standard |daylight |summer )?time\b ?")
+_MAX_TIMEZONE_WORDS: Final = 4
+_MAX_START_PREFIX_WORDS: Final = 4
+_MAX_TIMEZONE_PREFIX_WORDS: Final = 5
+_TIMEZONE_SUFFIX: Final = re.compile(r"^(?:standard |daylight |summer )?time\b ?")
 
-_OTHERS: Final = (
+_MODIFIER_PATTERNS: Final = (
     r"(?P<part>morning|afternoon|evening)",
     r"(?P<eod>eod)",
     r"(?P<before>before)",
@@ -58,29 +41,29 @@ _OTHERS: Final = (
     r"(?P<bare>\d\d?)",
     r"(?P<half_day>am|pm)",
 )
-_PATTERNS: Final = (*DAYS[:-1], *HOURS, DAYS[-1], *_OTHERS)
-_SHORT: Final = r"(\d\d?) h(?: (\d\d)(?: min)?)?"
+_PATTERNS: Final = (*DAY_PATTERNS[:-1], *TIME_PATTERNS, DAY_PATTERNS[-1], *_MODIFIER_PATTERNS)
+_HOUR_OR_DURATION: Final = r"(\d\d?) h(?: (\d\d)(?: min)?)?"
 """A time of day or a duration: "17h"."""
 _DAYS_AND_HOUR: Final = r"((?:in |inside )?\d+ (?:day|week|month)) ((?:[7-9]|1\d|2[0-3]) h(?: \d\d)?)"
 """Either a day with a time, or a single duration: "in 3 days 17h"."""
-_REPORT: Final = r"(?:q\d|#\d semester)\b"
+_REPORTING_PERIOD: Final = r"(?:q\d|#\d semester)\b"
 """A leading "Q1" or "H1", which in free text describes a report or a budget and is not a date."""
-_UNIT_ALONE: Final = rf"(?:the )?{UNIT}"
-NIGHT: Final = r"[12]:[0-5]\d"
+_UNIT_ALONE: Final = rf"(?:the )?{UNIT_PATTERN}"
+SMALL_HOURS_PATTERN: Final = r"[12]:[0-5]\d"
 """Times such as "2:30", which may mean the afternoon if no day is given. "Sunday 2:30" is taken literally,
 because people write it about daylight saving changes.
 """
-_SMALL: Final = 7
+_FIRST_CLOCK_HOUR: Final = 7
 """The lowest number that "7h" can state as a time of day. "1h" to "6h" are durations."""
 
-_WHOLE_DAY: Final = {
+_DEFAULT_TIMES: Final = {
     DayBoundary.END: END_OF_DAY,
     DayBoundary.START: timedelta(hours=9),
     DayBoundary.FIRST_DAY: timedelta(0),
 }
 _END_OF_WORK: Final = timedelta(hours=17)
-_WHOLES: Final = frozenset({"period", "month", "quarter", "semester", "week", "year"})
-_SINGLE: Final = frozenset({"figures", "day", "nth", "weekday", "named"})
+_PERIOD_GROUPS: Final = frozenset({"period", "month", "quarter", "semester", "week", "year"})
+_SINGLE_DAY_GROUPS: Final = frozenset({"figures", "day", "nth", "weekday", "named"})
 """Pattern groups that select a single day, possibly within a week, month or year."""
 
 _WORD: Final = r"[^\W\d_]+"
@@ -90,9 +73,9 @@ def parse_datetime(
     text: str,
     *,
     now: datetime,
-    zone: str,
+    timezone: str,
     language: str = "en",
-    purpose: DayBoundary = DayBoundary.END,
+    boundary: DayBoundary = DayBoundary.END,
     is_expected: bool = True,
 ) -> DateCandidate:
     """Parse a natural-language date and time.
@@ -116,32 +99,32 @@ def parse_datetime(
     """
     if now.tzinfo is None:
         raise TypeError("now must be aware")
-    get_timezone(zone)
-    if not (is_expected or known_words().issuperset(re.findall(_WORD, fold(text)))):
+    get_timezone(timezone)
+    if not (is_expected or get_date_words().issuperset(re.findall(_WORD, normalize_phrase(text)))):
         raise DateParseError(text)  # Fast path: most free text has a word that no date has.
-    normalized, has_start_prefix = _without_since(fold(text).replace("'", " "))
-    languages, error_type = _in_order(language), DateParseError
+    normalized, has_start_prefix = _strip_start_prefix(normalize_phrase(text).replace("'", " "))
+    languages, error_type = _order_languages(language), DateParseError
     for is_lenient in (False, True) if is_expected else (False,):
-        for phrase, named_timezones in _zoned(normalized, is_answer=is_expected):
+        for phrase, named_timezones in _split_timezone(normalized, is_expected=is_expected):
             for input_language in languages:
                 candidates: dict[datetime, tuple[str, DateCandidate]] = {}
-                grammar_terms = terms(phrase, input_language, is_expected=is_lenient)
-                for candidate_timezone in named_timezones or (zone,) if grammar_terms else ():
-                    resolver = _Phrase(
+                grammar_terms = to_grammar_terms(phrase, input_language, is_expected=is_lenient)
+                for candidate_timezone in named_timezones or (timezone,) if grammar_terms else ():
+                    resolver = _PhraseResolver(
                         grammar_terms,
                         input_language,
                         now.astimezone(UTC),
                         candidate_timezone,
-                        purpose,
-                        is_hour=bool(named_timezones or has_start_prefix),
-                        is_answer=is_lenient,
+                        boundary,
+                        prefers_time=bool(named_timezones or has_start_prefix),
+                        is_expected=is_lenient,
                     )
-                    for spelling, instant in resolver.instants():
+                    for spelling, instant in resolver.list_candidates():
                         suffix = f" {candidate_timezone}" if named_timezones else ""
                         candidates.setdefault(
                             instant, (spelling + suffix, DateCandidate(instant, candidate_timezone))
                         )
-                    if not candidates and resolver.lacks_day():
+                    if not candidates and resolver.is_invalid_date():
                         error_type = InvalidDateError
                 if len(candidates) > 1:
                     raise AmbiguousDateError(text, tuple(candidates.values()))
@@ -151,131 +134,143 @@ def parse_datetime(
     raise error_type(text)
 
 
-def _in_order(language: str) -> tuple[str, ...]:
+def _order_languages(language: str) -> tuple[str, ...]:
     """Return the input languages, with the given one first if it is supported."""
-    preferred = (language,) if language in known() else ()
+    preferred = (language,) if language in list_typing_languages() else ()
     return tuple(dict.fromkeys((*preferred, *get_input_languages())))
 
 
 @cache_per_language(16)
-def known_words() -> frozenset[str]:
+def get_date_words() -> frozenset[str]:
     """Return every word that can occur in a date phrase in the current input languages."""
     tables = map(get_keywords, get_input_languages())
     spellings = (
         words
         for table in tables
-        for words in (*table.spellings, *table.since, *table.before_zone, *table.ordinals)
+        for words in (
+            *table.spellings,
+            *table.start_prefixes,
+            *table.timezone_prefixes,
+            *table.ordinal_suffixes,
+        )
     )
     extra_words = "noonish ish standard daylight summer time q am pm t z"
-    return frozenset(re.findall(_WORD, " ".join((*spellings, *zone_names(), extra_words))))
+    return frozenset(re.findall(_WORD, " ".join((*spellings, *list_timezone_keywords(), extra_words))))
 
 
-def _without_since(folded: str) -> tuple[str, bool]:
+def _strip_start_prefix(normalized: str) -> tuple[str, bool]:
     """Remove a prefix such as "starting on", and also return whether there was one."""
-    words = folded.split()
-    for length in range(min(_LONGEST_START, len(words) - 1), 0, -1):
-        if (replacement := _since().get(" ".join(words[:length]))) is not None:
+    words = normalized.split()
+    for length in range(min(_MAX_START_PREFIX_WORDS, len(words) - 1), 0, -1):
+        if (replacement := _get_start_prefixes().get(" ".join(words[:length]))) is not None:
             return " ".join((replacement, *words[length:])).strip(), True
-    return folded, False
+    return normalized, False
 
 
 @cache_per_language(16)
-def _since() -> Mapping[str, str]:
+def _get_start_prefixes() -> Mapping[str, str]:
     return {
         words: replacement
         for language in get_input_languages()
-        for words, replacement in get_keywords(language).since.items()
+        for words, replacement in get_keywords(language).start_prefixes.items()
     }
 
 
-def _has_hour(phrase: str) -> bool:
+def _has_time(phrase: str) -> bool:
     spellings = [get_keywords(language).spellings for language in get_input_languages()]
     named_times = (table.get(word) in ("noon", "midnight") for table in spellings for word in phrase.split())
     return re.search(r"\d", phrase) is not None or any(named_times)
 
 
-def _without_label(before: str) -> str:
+def _strip_timezone_prefix(before: str) -> str:
     """Remove trailing words such as "heure de" from the text that precedes a time zone."""
     words = before.split()
-    for length in range(min(_LONGEST_LABEL, len(words) - 1), 0, -1):
+    for length in range(min(_MAX_TIMEZONE_PREFIX_WORDS, len(words) - 1), 0, -1):
         if any(
-            " ".join(words[-length:]) in get_keywords(language).before_zone
+            " ".join(words[-length:]) in get_keywords(language).timezone_prefixes
             for language in get_input_languages()
         ):
             return " ".join(words[:-length])
     return before
 
 
-def _zoned(folded: str, *, is_answer: bool) -> Iterator[tuple[str, tuple[str, ...]]]:
+def _split_timezone(normalized: str, *, is_expected: bool) -> Iterator[tuple[str, tuple[str, ...]]]:
     """Yield the whole phrase, then each way of removing a time zone from it, with the zones named.
 
     Longer and later names are tried first. In free text, a city counts only next to a time, so that "fly to
     Paris friday" keeps its destination.
     """
-    yield folded, ()
-    words = folded.replace("'", " ").split()
-    for length in range(_LONGEST_ZONE, 0, -1):
+    yield normalized, ()
+    words = normalized.replace("'", " ").split()
+    for length in range(_MAX_TIMEZONE_WORDS, 0, -1):
         for start in range(len(words) - length, -1, -1):
             name = " ".join(words[start : start + length])
-            if not (timezones := meant_zones(name)):
+            if not (timezones := list_timezone_candidates(name)):
                 continue
             before, after = " ".join(words[:start]), " ".join(words[start + length :])
-            is_next_to_time = _has_hour(before) or after.startswith("time")
-            if is_answer or is_next_to_time or not is_city(name):
-                yield f"{_without_label(before)} {_AFTER_ZONE.sub('', after)}".strip(), timezones
+            is_next_to_time = _has_time(before) or after.startswith("time")
+            if is_expected or is_next_to_time or not is_city(name):
+                yield f"{_strip_timezone_prefix(before)} {_TIMEZONE_SUFFIX.sub('', after)}".strip(), timezones
 
 
-class _Phrase:
+class _PhraseResolver:
     """A resolver for one phrase, given in grammar terms, in one time zone."""
 
     def __init__(
         self,
-        wording: str,
+        terms: str,
         language: str,
         now: datetime,
-        zone: str,
-        purpose: DayBoundary,
+        timezone: str,
+        boundary: DayBoundary,
         *,
-        is_hour: bool,
-        is_answer: bool,
+        prefers_time: bool,
+        is_expected: bool,
     ) -> None:
-        self._wording, self._language, self._is_hour, self._is_answer = wording, language, is_hour, is_answer
-        self._now, self._zone, self._purpose = now, zone, purpose
-        self._ends = purpose is DayBoundary.END
-        self._wall = now.astimezone(get_timezone(zone)).replace(tzinfo=None, fold=0)
-        self._today = self._wall.date()
+        self._terms, self._language, self._prefers_time, self._is_expected = (
+            terms,
+            language,
+            prefers_time,
+            is_expected,
+        )
+        self._now, self._timezone, self._boundary = now, timezone, boundary
+        self._is_end = boundary is DayBoundary.END
+        self._local_now = now.astimezone(get_timezone(timezone)).replace(tzinfo=None, fold=0)
+        self._today = self._local_now.date()
 
-    def instants(self) -> tuple[tuple[str, datetime], ...]:
+    def list_candidates(self) -> tuple[tuple[str, datetime], ...]:
         """List every instant that the phrase can mean, each with an unambiguous spelling."""
         try:
-            candidates = tuple(self._instants())
+            candidates = tuple(self._iter_candidates())
         except (OverflowError, ValueError):  # The result would be outside the supported range.
             return ()
         return candidates if all(_EARLIEST <= instant < _LATEST for _, instant in candidates) else ()
 
-    def lacks_day(self) -> bool:
+    def is_invalid_date(self) -> bool:
         """Return whether the phrase names a day that its month does not have."""
-        return self._days_of(self._parts(self._wording), ends=self._ends).is_missing()
+        return self._make_day_resolver(self._match_parts(self._terms), is_end=self._is_end).is_invalid_date()
 
-    def _instants(self) -> Iterator[tuple[str, datetime]]:
-        if re.fullmatch(AMOUNTS, self._wording) and not self._wording.endswith("workday"):
-            short = re.fullmatch(_SHORT, self._wording)
+    def _iter_candidates(self) -> Iterator[tuple[str, datetime]]:
+        if re.fullmatch(OFFSET_PATTERN, self._terms) and not self._terms.endswith("workday"):
+            short = re.fullmatch(_HOUR_OR_DURATION, self._terms)
             is_duration, is_time = (
-                self._short(int(short[1]), has_minutes=bool(short[2])) if short else (True, False)
+                self._classify_hour(int(short[1]), has_minutes=bool(short[2])) if short else (True, False)
             )
             if is_duration:
-                yield from self._from_now(self._wording)
+                yield from self._resolve_offset(self._terms)
             if not is_time:
                 return
-        if days := re.fullmatch(_DAYS_AND_HOUR, self._wording):
-            yield from map(self._spelt, self._walls(self._parts(f"{days[1]} at {days[2]}")))
-            if self._is_hour:
+        if days := re.fullmatch(_DAYS_AND_HOUR, self._terms):
+            yield from map(
+                self._make_candidate, self._resolve_local_times(self._match_parts(f"{days[1]} at {days[2]}"))
+            )
+            if self._prefers_time:
                 return
-        parts = self._parts(self._wording)
-        if parts.keys() == {"month"} and self._purpose is DayBoundary.FIRST_DAY and not self._is_answer:
+        parts = self._match_parts(self._terms)
+        if parts.keys() == {"month"} and self._boundary is DayBoundary.FIRST_DAY and not self._is_expected:
             parts["in_month"] = "in"  # Where a first day is wanted, "May" is a month.
-        is_report = not self._is_answer and re.match(_REPORT, self._wording)
-        if not parts or is_report or re.fullmatch(_UNIT_ALONE, self._wording):
+        is_report = not self._is_expected and re.match(_REPORTING_PERIOD, self._terms)
+        if not parts or is_report or re.fullmatch(_UNIT_ALONE, self._terms):
             return
         if parts == {"now": "now"}:
             yield "in 0 min", self._now
@@ -283,209 +278,224 @@ class _Phrase:
             (span := parts.get("span"))
             and parts.keys() <= {"span", "within", "hence", "whole_days"}
             and "workday" not in span
-            and ("whole_days" not in parts or spans(span.strip())[0].seconds)
+            and ("whole_days" not in parts or parse_offset_terms(span.strip())[0].seconds)
         ):
             if parts.get("hence") != "from":
-                yield from self._from_now(span)
+                yield from self._resolve_offset(span)
         else:
-            yield from map(self._spelt, self._walls(parts))
+            yield from map(self._make_candidate, self._resolve_local_times(parts))
 
-    def _short(self, hour: int, *, has_minutes: bool) -> tuple[bool, bool]:
+    def _classify_hour(self, hour: int, *, has_minutes: bool) -> tuple[bool, bool]:
         """Return whether a phrase such as "17h" can be a duration, and whether it can be a time of day."""
-        if self._is_hour:
+        if self._prefers_time:
             return False, True
         if hour == 0 or (hour == 24 and has_minutes):
             return False, True
-        if hour >= 24 or hour < _SMALL:
+        if hour >= 24 or hour < _FIRST_CLOCK_HOUR:
             return True, False
         return not (has_minutes or get_keywords(self._language).short_hours), True
 
-    def _from_now(self, text: str) -> Iterator[tuple[str, datetime]]:
+    def _resolve_offset(self, text: str) -> Iterator[tuple[str, datetime]]:
         """Add an offset to the current time. Days keep the time of day, and hours are elapsed time."""
-        for offset in spans(text.strip()):
+        for offset in parse_offset_terms(text.strip()):
             start = (
-                local_to_utc(offset.on_calendar(self._wall), self._zone)
-                if offset.moves_dates()
+                local_to_utc(offset.shift_local(self._local_now), self._timezone)
+                if offset.has_calendar_units()
                 else self._now
             )
             instant = start + timedelta(seconds=offset.seconds)
             is_clear = "/" not in text and not re.fullmatch(_DAYS_AND_HOUR, text.strip())
-            yield (f"in {text}" if is_clear else self._spelling(instant)), instant
+            yield (f"in {text}" if is_clear else self._format_instant(instant)), instant
 
-    def _parts(self, text: str) -> dict[str, str]:
+    def _match_parts(self, text: str) -> dict[str, str]:
         """Merge the groups of all parts. The result is empty if text is left over or a group repeats."""
         parts: dict[str, str] = {}
-        for groups in split(text, _PATTERNS) or ():
+        for groups in split_phrase(text, _PATTERNS) or ():
             if parts.keys() & groups.keys():
                 return {}
             parts |= groups
         return parts
 
-    def _walls(self, given: Mapping[str, str]) -> Iterator[datetime]:
-        given = self._plain(given)
-        hours = self._hours(given)
-        if not given or hours is None or "now" in given:
+    def _resolve_local_times(self, parts: Mapping[str, str]) -> Iterator[datetime]:
+        parts = self._normalize_parts(parts)
+        hours = self._resolve_times(parts)
+        if not parts or hours is None or "now" in parts:
             return
-        if not given.keys() & DAY_GROUPS:
-            yield from self._next_time(hours, given)
-        elif "before" in given and not hours and given.get("edge") != "end":
-            days = self._days({**given, "in_month": ""}, ends=False) if self._ends else ()
+        if not parts.keys() & DAY_GROUPS:
+            yield from self._iter_next_occurrences(hours, parts)
+        elif "before" in parts and not hours and parts.get("edge") != "end":
+            days = self._list_days({**parts, "in_month": ""}, is_end=False) if self._is_end else ()
             # In some languages it is unclear whether the day itself is included.
             days_before = (1, 0) if get_keywords(self._language).before_may_include else (1,)
-            yield from self._ahead(
-                _walls(days, tuple(END_OF_DAY - timedelta(count) for count in days_before))
+            yield from self._keep_future(
+                _combine_all(days, tuple(END_OF_DAY - timedelta(count) for count in days_before))
             )
-        elif "after" in given and (self._ends or not hours):
-            if not hours and self._has_day_after(given):
-                days = self._days(given, ends=True)
-                yield from _walls(tuple(day + timedelta(1) for day in days), (self._whole_day(),))
-        elif not hours or self._names_day(given):
-            yield from self._ahead(self._on_days(given, hours))
+        elif "after" in parts and (self._is_end or not hours):
+            if not hours and self._means_next_day(parts):
+                days = self._list_days(parts, is_end=True)
+                yield from _combine_all(
+                    tuple(day + timedelta(1) for day in days), (self._get_default_time(),)
+                )
+        elif not hours or self._has_single_day(parts):
+            yield from self._keep_future(self._combine_days_and_times(parts, hours))
 
-    def _has_day_after(self, given: Mapping[str, str]) -> bool:
+    def _means_next_day(self, parts: Mapping[str, str]) -> bool:
         """Return whether "after" clearly means the next day. "After friday" does not: it may be Monday."""
-        return given.get("period") == "weekend" or (
-            not self._ends and bool(given.keys() & {"figures", "day", "easter"})
+        return parts.get("period") == "weekend" or (
+            not self._is_end and bool(parts.keys() & {"figures", "day", "easter"})
         )
 
-    def _names_day(self, given: Mapping[str, str]) -> bool:
+    def _has_single_day(self, parts: Mapping[str, str]) -> bool:
         """Return whether a time can be attached: to "first thing next week", but not "next week 17:00"."""
-        is_period = given.keys() & _WHOLES and given.get("period") != "workday"
-        is_first_thing = not self._ends and given.get("part") == "morning"
-        return not is_period or bool(given.keys() & (_SINGLE | {"edge"})) or is_first_thing
+        is_period = parts.keys() & _PERIOD_GROUPS and parts.get("period") != "workday"
+        is_first_thing = not self._is_end and parts.get("part") == "morning"
+        return not is_period or bool(parts.keys() & (_SINGLE_DAY_GROUPS | {"edge"})) or is_first_thing
 
-    def _on_days(self, given: Mapping[str, str], hours: tuple[timedelta, ...]) -> tuple[datetime, ...]:
+    def _combine_days_and_times(
+        self, parts: Mapping[str, str], hours: tuple[timedelta, ...]
+    ) -> tuple[datetime, ...]:
         """Combine the days and times of a phrase, allowing for a number that can be either.
 
         "Samedi 17" and "samedi 17.04" are dates, whereas "monday 9" and "monday 9.30" are times.
         """
-        days = self._days(given, ends=self._ends)
-        clock, bare = given.get("clock", ""), given.get("bare", "")
-        if "part" in given or "half" in given or not (bare or "." in clock):
-            return _walls(days, hours or (self._whole_day(),))
+        days = self._list_days(parts, is_end=self._is_end)
+        clock, bare = parts.get("clock", ""), parts.get("bare", "")
+        if "part" in parts or "half" in parts or not (bare or "." in clock):
+            return _combine_all(days, hours or (self._get_default_time(),))
         as_dates: tuple[date, ...] = ()
-        if given.keys() & DAY_GROUPS == {"weekday"}:
+        if parts.keys() & DAY_GROUPS == {"weekday"}:
             date_parts = {"day": bare} if bare else {"figures": clock}
-            dates = self._days({"weekday": given["weekday"], **date_parts}, ends=self._ends)
+            dates = self._list_days({"weekday": parts["weekday"], **date_parts}, is_end=self._is_end)
             as_dates = dates if len(dates) == 1 else ()
         is_hour = not as_dates or clock[-1:] in "05"
         if bare:
             is_hour = get_keywords(self._language).bare_hours and int(bare) <= 12
-        return _walls(as_dates, (self._whole_day(),)) + _walls(days, hours if is_hour else ())
+        return _combine_all(as_dates, (self._get_default_time(),)) + _combine_all(
+            days, hours if is_hour else ()
+        )
 
-    def _plain(self, given: Mapping[str, str]) -> Mapping[str, str]:
+    def _normalize_parts(self, parts: Mapping[str, str]) -> Mapping[str, str]:
         """Rewrite "am", "pm" and the beginning or end of a day as times. Contradictions give no parts."""
-        if half_day := given.get("half_day"):  # "tomorrow am"
-            if not given.keys() & DAY_GROUPS:
+        if half_day := parts.get("half_day"):  # "tomorrow am"
+            if not parts.keys() & DAY_GROUPS:
                 return {}
-            given = {**given, "part": "morning" if half_day == "am" else "afternoon"}
-        if "bare" in given and "weekday" in given and given.keys() & HOUR_GROUPS:  # "mardi 16 à 10h"
-            given = {"day" if name == "bare" else name: text for name, text in given.items()}
-        edge, part = given.get("edge"), given.get("part")
-        if edge is None or not (given.keys() & _SINGLE or (part and not given.keys() & _WHOLES)):
-            return given
-        if given.keys() >= {"month", "day"}:
+            parts = {**parts, "part": "morning" if half_day == "am" else "afternoon"}
+        if "bare" in parts and "weekday" in parts and parts.keys() & TIME_GROUPS:  # "mardi 16 à 10h"
+            parts = {"day" if name == "bare" else name: text for name, text in parts.items()}
+        edge, part = parts.get("edge"), parts.get("part")
+        if edge is None or not (
+            parts.keys() & _SINGLE_DAY_GROUPS or (part and not parts.keys() & _PERIOD_GROUPS)
+        ):
+            return parts
+        if parts.keys() >= {"month", "day"}:
             return {}
-        rest = {name: text for name, text in given.items() if name != "edge"}
+        rest = {name: text for name, text in parts.items() if name != "edge"}
         if part:  # "Late afternoon" is the end of the afternoon, but "early morning" has no agreed time.
             return (
                 rest
-                if edge == ("end" if self._ends else "begin") and (self._ends or part != "morning")
+                if edge == ("end" if self._is_end else "begin") and (self._is_end or part != "morning")
                 else {}
             )
         if edge == "end":
             return {**rest, "eod": "eod"}
-        return rest if edge == "begin" and not self._ends else {}
+        return rest if edge == "begin" and not self._is_end else {}
 
-    def _days(self, given: Mapping[str, str], *, ends: bool) -> tuple[date, ...]:
-        return self._days_of(given, ends=ends).all()
+    def _list_days(self, parts: Mapping[str, str], *, is_end: bool) -> tuple[date, ...]:
+        return self._make_day_resolver(parts, is_end=is_end).list_days()
 
-    def _days_of(self, given: Mapping[str, str], *, ends: bool) -> Days:
-        return Days(
-            given,
+    def _make_day_resolver(self, parts: Mapping[str, str], *, is_end: bool) -> DayResolver:
+        return DayResolver(
+            parts,
             self._today,
-            ends=ends,
-            language=get_keywords(self._language),
-            weekend=get_weekend_days(self._zone),
+            is_end=is_end,
+            keywords=get_keywords(self._language),
+            weekend=get_weekend_days(self._timezone),
         )
 
-    def _whole_day(self) -> timedelta:
-        return _WHOLE_DAY[self._purpose]
+    def _get_default_time(self) -> timedelta:
+        return _DEFAULT_TIMES[self._boundary]
 
-    def _hours(self, given: Mapping[str, str]) -> tuple[timedelta, ...] | None:
+    def _resolve_times(self, parts: Mapping[str, str]) -> tuple[timedelta, ...] | None:
         """Return the possible times of day: empty if none is stated, and None if they are invalid."""
-        named = {name: text for name, text in given.items() if name in HOUR_GROUPS}
-        part = given.get("part")
-        has_day = bool(given.keys() & DAY_GROUPS)
-        if "bare" in given:
-            if named or not (part or (has_day and "span" not in given)):
+        named = {name: text for name, text in parts.items() if name in TIME_GROUPS}
+        part = parts.get("part")
+        has_day = bool(parts.keys() & DAY_GROUPS)
+        if "bare" in parts:
+            if named or not (part or (has_day and "span" not in parts)):
                 return None
-            if int(given["bare"]) > 12 and not part:
+            if int(parts["bare"]) > 12 and not part:
                 return ()
-            named = {"whole": given["bare"]}
-        if given.keys() & {"same", "eod"}:
+            named = {"whole": parts["bare"]}
+        if parts.keys() & {"same", "eod"}:
             if named or part:
                 return None
-            if "same" in given:
-                return (self._wall - datetime.combine(self._today, time()),) if has_day else None
-            return (END_OF_DAY if self._ends else _END_OF_WORK,)
+            if "same" in parts:
+                return (self._local_now - datetime.combine(self._today, time()),) if has_day else None
+            return (END_OF_DAY if self._is_end else _END_OF_WORK,)
         if not named:
-            return self._of_part(part, given) if part else ()
+            return self._resolve_day_part(part, parts) if part else ()
         if "." in named.get("clock", "") and "half" not in named and not has_day:
             day, month = map(int, named["clock"].split(".")[:2])
-            if not self._is_answer or (0 < day < 32 and 0 < month < 13):
+            if not self._is_expected or (0 < day < 32 and 0 < month < 13):
                 return None  # "12.11" could also be a date.
-        hour = stated(named)
+        hour = parse_time_of_day(named)
         if hour is None:
             return None
-        return (hour.within(part) if part else hour.times) or None
+        return (hour.list_in_day_part(part) if part else hour.times) or None
 
-    def _of_part(self, part: str, given: Mapping[str, str]) -> tuple[timedelta, ...] | None:
+    def _resolve_day_part(self, part: str, parts: Mapping[str, str]) -> tuple[timedelta, ...] | None:
         """Return the times that a part of the day, such as "morning", stands for.
 
         In free text it needs a day: "read the news in the morning" has no date.
         """
-        if not self._is_answer and not given.keys() & DAY_GROUPS:
+        if not self._is_expected and not parts.keys() & DAY_GROUPS:
             return None
-        start, end = (timedelta(hours=hour) for hour in PARTS[part][1:])
-        if not self._ends:
+        start, end = (timedelta(hours=hour) for hour in DAY_PARTS[part][1:])
+        if not self._is_end:
             return (start,)
-        return (start, min(end, END_OF_DAY)) if "before" in given else (min(end, END_OF_DAY),)
+        return (start, min(end, END_OF_DAY)) if "before" in parts else (min(end, END_OF_DAY),)
 
-    def _next_time(self, hours: tuple[timedelta, ...], given: Mapping[str, str]) -> Iterator[datetime]:
+    def _iter_next_occurrences(
+        self, hours: tuple[timedelta, ...], parts: Mapping[str, str]
+    ) -> Iterator[datetime]:
         """Yield the next occurrence of each time. A part of the day is the next one to begin."""
-        if "part" in given and not given.keys() & {*HOUR_GROUPS, "bare"}:
-            has_begun = self._wall >= _wall(self._today, timedelta(hours=PARTS[given["part"]][1]))
-            yield _wall(self._today + timedelta(has_begun), hours[0])
+        if "part" in parts and not parts.keys() & {*TIME_GROUPS, "bare"}:
+            has_begun = self._local_now >= _combine(self._today, timedelta(hours=DAY_PARTS[parts["part"]][1]))
+            yield _combine(self._today + timedelta(has_begun), hours[0])
             return
-        if re.fullmatch(NIGHT, given.get("clock", "")) and not given.keys() & {"part", "half"}:
+        if re.fullmatch(SMALL_HOURS_PATTERN, parts.get("clock", "")) and not parts.keys() & {"part", "half"}:
             hours = (*hours, *(hour + timedelta(hours=12) for hour in hours))
         for hour in hours:
-            local_times = (_wall(self._today + timedelta(ahead), hour) for ahead in range(3))
-            yield next(local for local in local_times if self._at(local) > self._now)
+            local_times = (_combine(self._today + timedelta(ahead), hour) for ahead in range(3))
+            yield next(local for local in local_times if self._to_utc(local) > self._now)
 
-    def _ahead(self, walls: tuple[datetime, ...]) -> tuple[datetime, ...]:
+    def _keep_future(self, local_times: tuple[datetime, ...]) -> tuple[datetime, ...]:
         """Keep the future times, or the first one if all have passed. A first day counts until it ends."""
-        grace = timedelta(days=1) if self._purpose is DayBoundary.FIRST_DAY else timedelta(0)
-        return tuple(local for local in walls if self._at(local + grace) > self._now) or walls[:1]
+        grace = timedelta(days=1) if self._boundary is DayBoundary.FIRST_DAY else timedelta(0)
+        return (
+            tuple(local for local in local_times if self._to_utc(local + grace) > self._now)
+            or local_times[:1]
+        )
 
-    def _at(self, wall: datetime) -> datetime:
+    def _to_utc(self, local: datetime) -> datetime:
         """Convert a local time to UTC. If the time occurs twice, a deadline is the second occurrence."""
-        return local_to_utc(wall, self._zone, second=self._ends)
+        return local_to_utc(local, self._timezone, second_occurrence=self._is_end)
 
-    def _spelt(self, wall: datetime) -> tuple[str, datetime]:
-        if wall == _wall(wall.date(), self._whole_day()):
-            return wall.date().isoformat(), self._at(wall)
-        spelling = wall.isoformat(" ", "auto" if wall.second or wall.microsecond else "minutes")
-        return spelling, self._at(wall)
+    def _make_candidate(self, local: datetime) -> tuple[str, datetime]:
+        if local == _combine(local.date(), self._get_default_time()):
+            return local.date().isoformat(), self._to_utc(local)
+        spelling = local.isoformat(" ", "auto" if local.second or local.microsecond else "minutes")
+        return spelling, self._to_utc(local)
 
-    def _spelling(self, at: datetime) -> str:
-        return self._spelt(at.astimezone(get_timezone(self._zone)).replace(tzinfo=None, fold=0))[0]
-
-
-def _walls(days: tuple[date, ...], hours: tuple[timedelta, ...]) -> tuple[datetime, ...]:
-    return tuple(_wall(day, hour) for day in days for hour in hours)
+    def _format_instant(self, instant: datetime) -> str:
+        return self._make_candidate(
+            instant.astimezone(get_timezone(self._timezone)).replace(tzinfo=None, fold=0)
+        )[0]
 
 
-def _wall(day: date, since_midnight: timedelta) -> datetime:
+def _combine_all(days: tuple[date, ...], hours: tuple[timedelta, ...]) -> tuple[datetime, ...]:
+    return tuple(_combine(day, hour) for day in days for hour in hours)
+
+
+def _combine(day: date, since_midnight: timedelta) -> datetime:
     return datetime.combine(day, time()) + since_midnight

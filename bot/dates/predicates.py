@@ -9,64 +9,64 @@ from difflib import get_close_matches
 from itertools import pairwise
 from typing import Final
 
-from bot.dates.durations import in_units
+from bot.dates.durations import list_term_phrases
 from bot.dates.keywords import WEEKDAYS, get_keywords
 from bot.dates.parser import parse_datetime
-from bot.dates.recurrence import NoRhythm, parse_recurrence
+from bot.dates.recurrence import UnknownRecurrenceError, parse_recurrence
 from bot.dates.results import AmbiguousDateError, DateParseError, InvalidDateError
-from bot.dates.tokenizer import WEEKDAY, fold
+from bot.dates.tokenizer import WEEKDAY_PATTERN, normalize_phrase
 from bot.i18n.input_words import cache_per_language, compile_localized, get_input_languages, keyword_set
 
-ANY_DAY: Final = datetime(2026, 1, 1, tzinfo=UTC)
+REFERENCE_TIME: Final = datetime(2026, 1, 1, tzinfo=UTC)
 """An arbitrary current time. Whether a phrase is a date does not depend on the day."""
-_FIRSTS: Final = tuple(datetime(2026, month, 1, tzinfo=UTC) for month in (1, 2, 4, 5, 6, 8, 9))
+_MONTH_STARTS: Final = tuple(datetime(2026, month, 1, tzinfo=UTC) for month in (1, 2, 4, 5, 6, 8, 9))
 """Seven first days of a month, one for each day of the week."""
-_NUMBERED: Final = r"(?:{the} |on )?([^\W\d]{3,9}) \d{1,2}(?!\S)"
+_WEEKDAY_AND_NUMBER: Final = r"(?:{the} |on )?([^\W\d]{3,9}) \d{1,2}(?!\S)"
 """A phrase such as "monday 7", which is a valid date in some months only."""
-REPEATS: Final = keyword_set("every each hourly daily weekly monthly")
+RECURRENCE_WORDS: Final = keyword_set("every each hourly daily weekly monthly")
 """Words that can begin a recurrence."""
 _EACH: Final = keyword_set("every each")
 _THROUGH: Final = keyword_set("to through until")
-SINCE: Final = keyword_set("from since starting")
+START_WORDS: Final = keyword_set("from since starting")
 """Words that introduce a start date."""
-UNTIL: Final = keyword_set("to until till til by before")
+END_WORDS: Final = keyword_set("to until till til by before")
 """Words that introduce an end date."""
-BOUNDS: Final = SINCE | UNTIL
-OF: Final = keyword_set("of")
+BOUNDARY_WORDS: Final = START_WORDS | END_WORDS
+OF_WORDS: Final = keyword_set("of")
 """Words after which a date is part of the text: "the minutes of friday", "la réunion de lundi"."""
 
-CHINESE: Final = "[\u3400-\u9fff]"
+CHINESE_CHARACTER: Final = "[\u3400-\u9fff]"
 """A pattern for a character of a script that has no spaces between words."""
-ABOUT: Final = frozenset(("of", "about"))
+SUBJECT_WORDS: Final = frozenset(("of", "about"))
 """Words that introduce a subject and never a date: "remind me about the friday call"."""
-_NO_END: Final = BOUNDS | {"about"}
-_LONGEST_NUMBERED: Final = 4
+_INVALID_LAST_WORDS: Final = BOUNDARY_WORDS | {"about"}
+_MAX_WORDS_AFTER_NUMBER: Final = 4
 """How many words after a leading day number are searched for a recurrence word."""
-_OR: Final = rf"\s+{{or}}\s+|(?<={CHINESE}){{or}}"
+_OR: Final = rf"\s+{{or}}\s+|(?<={CHINESE_CHARACTER}){{or}}"
 _FEW_HOURS: Final = r"(?:by |in )?[1-6] h(?: \d\d)?"
-_WEEKS: Final = rf"(?:the )?#\d and (?:the )?(?:#\d|last) {WEEKDAY}"
-_LONGEST_LIST: Final = 10
+_NTH_WEEKDAY_LIST: Final = rf"(?:the )?#\d and (?:the )?(?:#\d|last) {WEEKDAY_PATTERN}"
+_NTH_WEEKDAY_WORD_LIMIT: Final = 10
 """The exclusive limit on the words of a phrase such as "2nd and 4th tuesday"."""
 _MIN_SIMILARITY: Final = 0.8
-_LONGEST: Final = 100
+_MAX_PHRASE_LENGTH: Final = 100
 
 
 @cache_per_language(4096)
 def is_date(phrase: str) -> bool:
     """Return whether a whole phrase is a date, even an ambiguous or invalid one, or a choice of two."""
-    if len(phrase) < 2 or phrase.isdecimal() or phrase.rpartition(" ")[2].casefold() in _NO_END:
+    if len(phrase) < 2 or phrase.isdecimal() or phrase.rpartition(" ")[2].casefold() in _INVALID_LAST_WORDS:
         return False
-    if phrase.partition(" ")[0].casefold() in ABOUT:
+    if phrase.partition(" ")[0].casefold() in SUBJECT_WORDS:
         return False
-    numbered = compile_localized(_NUMBERED).match(phrase)
-    days = _FIRSTS if numbered and is_date(numbered[1]) else (ANY_DAY,)
-    return any(_is_read(phrase, day) for day in days) or either(phrase) != ()
+    numbered = compile_localized(_WEEKDAY_AND_NUMBER).match(phrase)
+    days = _MONTH_STARTS if numbered and is_date(numbered[1]) else (REFERENCE_TIME,)
+    return any(_is_recognized(phrase, day) for day in days) or split_date_alternatives(phrase) != ()
 
 
-def either(phrase: str) -> tuple[str, ...]:
+def split_date_alternatives(phrase: str) -> tuple[str, ...]:
     """Split "16 or 17 December" into two complete dates. Any other phrase gives an empty tuple."""
-    parts = compile_localized(_OR).split(phrase) if len(phrase) <= _LONGEST else ()
-    if len(parts) != 2 or not all(map(str.strip, parts)) or _is_read(phrase, ANY_DAY):
+    parts = compile_localized(_OR).split(phrase) if len(phrase) <= _MAX_PHRASE_LENGTH else ()
+    if len(parts) != 2 or not all(map(str.strip, parts)) or _is_recognized(phrase, REFERENCE_TIME):
         return ()
     (*before, first), (second, *after) = map(str.split, parts)
     splits = [tuple(parts)]
@@ -74,7 +74,7 @@ def either(phrase: str) -> tuple[str, ...]:
         if first[-1].isdecimal() and re.fullmatch(r"(?i)[\d:.]+[ap]m", second):
             first += second[-2:]  # `2 or 3pm`
         is_weekday = any(
-            get_keywords(language).spellings.get(fold(word)) in WEEKDAYS
+            get_keywords(language).spellings.get(normalize_phrase(word)) in WEEKDAYS
             for word in before[-1:]
             for language in get_input_languages()
         )
@@ -88,7 +88,10 @@ def either(phrase: str) -> tuple[str, ...]:
 
 def resembles_date_word(word: str) -> bool:
     """Return whether a word may be part of a date: a term such as "in", or a typo such as "tomorow"."""
-    word, tables = fold(word), [get_keywords(language).spellings for language in get_input_languages()]
+    word, tables = (
+        normalize_phrase(word),
+        [get_keywords(language).spellings for language in get_input_languages()],
+    )
     words = (spelling for spellings in tables for spelling, term in spellings.items() if term.isalpha())
     return any(spellings.get(word, "").isalpha() for spellings in tables) or bool(
         get_close_matches(word, [spelling for spelling in words if len(spelling) > 3], 1, _MIN_SIMILARITY)
@@ -98,40 +101,41 @@ def resembles_date_word(word: str) -> bool:
 def is_number(word: str) -> bool:
     """Return whether a word is a whole number, in digits or spelled out."""
     return word.isdecimal() or any(
-        get_keywords(language).spellings.get(fold(word), "").isdecimal() for language in get_input_languages()
+        get_keywords(language).spellings.get(normalize_phrase(word), "").isdecimal()
+        for language in get_input_languages()
     )
 
 
-def lacks_day(phrase: str) -> bool:
+def is_time_only(phrase: str) -> bool:
     """Return whether a phrase is a time without a day: "15:00" or "the afternoon", but not "2h"."""
-    if any(re.fullmatch(_FEW_HOURS, terms) for terms in in_units(phrase)):
+    if any(re.fullmatch(_FEW_HOURS, terms) for terms in list_term_phrases(phrase)):
         return False
-    for day in _FIRSTS[:2]:
+    for day in _MONTH_STARTS[:2]:
         try:
-            parse_datetime(f"{day:%Y-%m-%d} {phrase}", now=ANY_DAY, zone="UTC", is_expected=False)
+            parse_datetime(f"{day:%Y-%m-%d} {phrase}", now=REFERENCE_TIME, timezone="UTC", is_expected=False)
         # Either two times, or a weekday that contradicts the sample date.
         except AmbiguousDateError as error:
-            if len({candidate.at.date() for _, candidate in error.readings}) > 1:
+            if len({candidate.instant.date() for _, candidate in error.candidates}) > 1:
                 return False
         except DateParseError:
             return False
     return True
 
 
-def is_unambiguous(phrase: str) -> bool:
+def is_unambiguous_date(phrase: str) -> bool:
     """Return whether a whole phrase is a date with exactly one meaning."""
     try:
-        parse_datetime(phrase, now=ANY_DAY, zone="UTC", is_expected=False)
+        parse_datetime(phrase, now=REFERENCE_TIME, timezone="UTC", is_expected=False)
     except ValueError:
         return False
     return True
 
 
-def _is_read(phrase: str, now: datetime) -> bool:
-    if len(phrase) > _LONGEST:
+def _is_recognized(phrase: str, now: datetime) -> bool:
+    if len(phrase) > _MAX_PHRASE_LENGTH:
         return False
     try:
-        parse_datetime(phrase, now=now, zone="UTC", is_expected=False)
+        parse_datetime(phrase, now=now, timezone="UTC", is_expected=False)
     except ValueError as error:
         # Ambiguous and invalid dates count, so that the user gets a question or a specific error.
         return isinstance(error, InvalidDateError) or not isinstance(error, DateParseError)
@@ -140,46 +144,50 @@ def _is_read(phrase: str, now: datetime) -> bool:
 
 def is_recurrence(phrase: str) -> bool:
     """Return whether a whole phrase is a recurrence, even one that needs clarification."""
-    words = (phrase.casefold() if phrase.isascii() else fold(phrase)).split()
-    if not words or (words[1:] and words[-1] in OF) or not (_repeats(words) or _lists_weeks(phrase)):
+    words = (phrase.casefold() if phrase.isascii() else normalize_phrase(phrase)).split()
+    if (
+        not words
+        or (words[1:] and words[-1] in OF_WORDS)
+        or not (_has_recurrence_word(words) or _is_nth_weekday_list(phrase))
+    ):
         return False
     try:
         parse_recurrence(phrase)
     except ValueError as error:
         # An ambiguous recurrence counts, so that the user is asked.
-        return are_two_rhythms(phrase) or not isinstance(error, NoRhythm)
+        return is_recurrence_choice(phrase) or not isinstance(error, UnknownRecurrenceError)
     return True
 
 
-def are_two_rhythms(phrase: str) -> bool:
+def is_recurrence_choice(phrase: str) -> bool:
     """Return whether a phrase offers two recurrences: "every monday or tuesday", "weekly or monthly".
 
     Such a phrase is kept together as one value, so that it is rejected as a whole.
     """
     first, *others = compile_localized(_OR).split(phrase)
-    return len(others) == 1 and is_recurrence(first) and is_time(others[0])
+    return len(others) == 1 and is_recurrence(first) and is_date_or_recurrence(others[0])
 
 
-def _lists_weeks(phrase: str) -> bool:
+def _is_nth_weekday_list(phrase: str) -> bool:
     """Return whether a phrase is like "2nd and 4th tuesday", which implies every month."""
-    is_short = 3 < phrase.count(" ") + 1 < _LONGEST_LIST
-    return is_short and any(re.match(_WEEKS, terms) for terms in in_units(phrase))
+    is_short = 3 < phrase.count(" ") + 1 < _NTH_WEEKDAY_WORD_LIMIT
+    return is_short and any(re.match(_NTH_WEEKDAY_LIST, terms) for terms in list_term_phrases(phrase))
 
 
-def _repeats(words: Sequence[str]) -> bool:
+def _has_recurrence_word(words: Sequence[str]) -> bool:
     """Return whether words imply repetition: "the 15th of every month", "weekdays", "mon to fri"."""
     spellings = [get_keywords(language).spellings for language in get_input_languages()]
-    openings = words[1 : 1 + _LONGEST_NUMBERED] if words[0][0].isdecimal() else words[:1]
+    openings = words[1 : 1 + _MAX_WORDS_AFTER_NUMBER] if words[0][0].isdecimal() else words[:1]
     openings = [*openings, *(" ".join(words[:end]) for end in (2, 3))]  # `a cada`, `de segunda a`
     if any(
-        word in REPEATS or word in get_keywords(language).repeats
+        word in RECURRENCE_WORDS or word in get_keywords(language).recurrence_prefixes
         for word in openings
         for language in get_input_languages()
     ):
         return True
-    if any(word in _EACH and before in OF for before, word in pairwise(words)):
+    if any(word in _EACH and before in OF_WORDS for before, word in pairwise(words)):
         return True
-    if any(_says_how_often(words, table) for table in spellings):
+    if any(_starts_with_frequency(words, table) for table in spellings):
         return True
     weekdays = [
         index for index, word in enumerate(words) if any(table.get(word) in WEEKDAYS for table in spellings)
@@ -187,7 +195,7 @@ def _repeats(words: Sequence[str]) -> bool:
     return len(weekdays) == 2 and weekdays[0] < 2 and _THROUGH.has_any(words[weekdays[0] + 1 : weekdays[1]])
 
 
-def _says_how_often(words: Sequence[str], spellings: Mapping[str, str]) -> bool:
+def _starts_with_frequency(words: Sequence[str], spellings: Mapping[str, str]) -> bool:
     """Return whether words begin like "weekly" or "a diario". "Fridays" may begin ordinary text."""
     terms = (spellings.get(" ".join(words[:end]), "").split() for end in (1, 2))
     if spellings.get(words[0]) == "unclear" and words[0].endswith("ly"):
@@ -195,6 +203,6 @@ def _says_how_often(words: Sequence[str], spellings: Mapping[str, str]) -> bool:
     return any(term == ["workday"] or (term[:1] == ["every"] and term[-1] not in WEEKDAYS) for term in terms)
 
 
-def is_time(phrase: str) -> bool:
+def is_date_or_recurrence(phrase: str) -> bool:
     """Return whether a whole phrase is a date or a recurrence."""
     return is_date(phrase) or is_recurrence(phrase)

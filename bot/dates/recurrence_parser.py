@@ -27,74 +27,92 @@ from itertools import product
 from typing import Final
 
 from bot.dates.keywords import WEEKDAYS
-from bot.dates.recurrence_text import in_words
-from bot.dates.rrule import LAST, WORKING, Freq, RRule, checked, clamped_days, ordered, parsed
-from bot.dates.times import END_OF_DAY, HOURS, PARTS, Hour, stated
-from bot.dates.timezones import get_city_name, get_weekend_days, meant_zones
-from bot.dates.tokenizer import MONTH, MONTHS, WEEKDAY, fold, split, terms
+from bot.dates.recurrence_text import describe_rule
+from bot.dates.rrule import (
+    LAST_IN_MONTH,
+    MONDAY_TO_FRIDAY,
+    Frequency,
+    RRule,
+    clamp_month_day,
+    parse_rrule,
+    sort_weekdays,
+    validate_rule,
+)
+from bot.dates.times import DAY_PARTS, END_OF_DAY, TIME_PATTERNS, TimeOfDay, parse_time_of_day
+from bot.dates.timezones import get_city_name, get_weekend_days, list_timezone_candidates
+from bot.dates.tokenizer import (
+    MONTH_PATTERN,
+    MONTHS,
+    WEEKDAY_PATTERN,
+    normalize_phrase,
+    split_phrase,
+    to_grammar_terms,
+)
 from bot.errors import ParseError
 from bot.i18n import Code, Text, join_or
 from bot.i18n.input_words import get_input_languages
 
 
-class NoRhythm(ParseError):
+class UnknownRecurrenceError(ParseError):
     """Text that is not recognised as a recurrence at all."""
 
 
-_RULE: Final = r"(?i)\s*(rrule:)?\s*[a-z]+\s*="
+_RRULE_PREFIX: Final = r"(?i)\s*(rrule:)?\s*[a-z]+\s*="
 _DAY: Final = timedelta(days=1)
 _UNITS: Final = {
-    "hour": (Freq.HOURLY, 1),
-    "h": (Freq.HOURLY, 1),
-    "day": (Freq.DAILY, 1),
-    "week": (Freq.WEEKLY, 1),
-    "month": (Freq.MONTHLY, 1),
-    "quarter": (Freq.MONTHLY, 3),
-    "semester": (Freq.MONTHLY, 6),
-    "year": (Freq.YEARLY, 1),
+    "hour": (Frequency.HOURLY, 1),
+    "h": (Frequency.HOURLY, 1),
+    "day": (Frequency.DAILY, 1),
+    "week": (Frequency.WEEKLY, 1),
+    "month": (Frequency.MONTHLY, 1),
+    "quarter": (Frequency.MONTHLY, 3),
+    "semester": (Frequency.MONTHLY, 6),
+    "year": (Frequency.YEARLY, 1),
 }
 _UNIT: Final = "(?:hour|day|week|month|quarter|semester|year)"
-_EXCEPTED: Final = rf"(?:(?:and|the|every|at|to) )*(?:{WEEKDAY}|weekend)"
+_EXCLUDED_DAY: Final = rf"(?:(?:and|the|every|at|to) )*(?:{WEEKDAY_PATTERN}|weekend)"
 _PATTERNS: Final = (
     r"every (?:(?P<count>\d+) )?(?P<unit>h)(?! \d)",
     r"every #(?P<count>\d) (?P<unit>day|week|month|year)",
     rf"(?P<count>\d+) (?P<unit>{_UNIT})",
-    rf"except (?P<except>{_EXCEPTED}(?: {_EXCEPTED})*)",
-    rf"(?:from )?(?P<first>{WEEKDAY}) (?:to|at|by) (?:the )?(?P<last>{WEEKDAY})",
-    rf"of (?P<first>{WEEKDAY}) the (?P<last>{WEEKDAY})",  # "del lunes al viernes"
-    rf"(?P<nths>(?:(?:#[1-5]|last) (?:and |the )*)+)(?:every )?(?P<of>{WEEKDAY}|workday)",
-    rf"every (?P<count>\d+)(?= (?:every )?{WEEKDAY})",
-    rf"(?P<month>{MONTH}) (?:the )?#?(?P<number>\d\d?)(?! (?:h|[ap]m)\b)",
-    rf"#?(?P<number>\d\d?) (?:of )?(?P<month>{MONTH})",
-    rf"(?P<month>{MONTH})",
+    rf"except (?P<except>{_EXCLUDED_DAY}(?: {_EXCLUDED_DAY})*)",
+    rf"(?:from )?(?P<first>{WEEKDAY_PATTERN}) (?:to|at|by) (?:the )?(?P<last>{WEEKDAY_PATTERN})",
+    rf"of (?P<first>{WEEKDAY_PATTERN}) the (?P<last>{WEEKDAY_PATTERN})",  # "del lunes al viernes"
+    rf"(?P<nths>(?:(?:#[1-5]|last) (?:and |the )*)+)(?:every )?(?P<of>{WEEKDAY_PATTERN}|workday)",
+    rf"every (?P<count>\d+)(?= (?:every )?{WEEKDAY_PATTERN})",
+    rf"(?P<month>{MONTH_PATTERN}) (?:the )?#?(?P<number>\d\d?)(?! (?:h|[ap]m)\b)",
+    rf"#?(?P<number>\d\d?) (?:of )?(?P<month>{MONTH_PATTERN})",
+    rf"(?P<month>{MONTH_PATTERN})",
     r"#(?P<number>\d\d?)(?: day)?",
     r"(?<!every )day (?P<number>\d\d?)(?= of|$)",
     r"(?P<number>last) day",
     rf"(?:the|(?P<every>every)) (?P<number>\d\d?)(?! (?:h|[ap]m|oclock|{_UNIT})\b)",
     r"(?P<edge>begin|mid|end)",
-    rf"(?P<weekday>{WEEKDAY})",
+    rf"(?P<weekday>{WEEKDAY_PATTERN})",
     r"(?P<workdays>workday)",
     r"(?P<one_of>other|outof \d)",
     rf"(?P<unit>{_UNIT})",
-    *HOURS,
+    *TIME_PATTERNS,
     r"(?P<part>morning|afternoon|evening)",
     r"(?P<every>every)(?! at$|$)",  # In "todos los lunes a todos", the last word means "everyone".
     rf"(?<=(?:{'|'.join(WEEKDAYS)}|day|ing|oon) )(?P<whole>[1-9]|1[0-2])$",  # "mondays 9"
     r"(?<=\d and )(?P<whole>[1-9]|1[0-2])$",  # "at 9 and 5"
     r"(?P<number>\d\d?)(?= of every month)",
     r"(?:before|from)(?= (?:at )?\d| noon)",
-    rf"the|of|and|by(?! \d+ {_UNIT})|at(?= )|in(?= [a-z])|1(?= {WEEKDAY})",
+    rf"the|of|and|by(?! \d+ {_UNIT})|at(?= )|in(?= [a-z])|1(?= {WEEKDAY_PATTERN})",
 )
-_LONGEST_ZONE: Final = 3
+_MAX_TIMEZONE_WORDS: Final = 3
 """The most words in the name of a place, as in "Port of Spain"."""
-_EDGES: Final = {"begin": 1, "mid": 15, "end": LAST}
+_MONTH_EDGES: Final = {"begin": 1, "mid": 15, "end": LAST_IN_MONTH}
 """The day that the beginning, middle and end of a month stand for."""
-_LISTED: Final = rf"\b\d+ times (?:every )?(day|week|month)\b(?=.* and |.* {WEEKDAY} {WEEKDAY}\b)"
+_COUNT_WITH_LIST: Final = (
+    rf"\b\d+ times (?:every )?(day|week|month)\b(?=.* and |.* {WEEKDAY_PATTERN} {WEEKDAY_PATTERN}\b)"
+)
 """A count that is followed by its days or times: "twice a week, on mon and thu"."""
-_COUNTED: Final = r"\b(?:\d+ )?times\b"
+_COUNT: Final = r"\b(?:\d+ )?times\b"
 
 
-def read(typed: str, zone: str = "") -> RRule:
+def parse_rule_phrase(text: str, timezone: str = "") -> RRule:
     """Parse a natural-language phrase or an RFC 5545 string into a validated rule.
 
     Working days are those of the country of `timezone`.
@@ -102,75 +120,75 @@ def read(typed: str, zone: str = "") -> RRule:
     Raises:
         ParseError: The text is not a recurrence, is ambiguous or is not supported.
     """
-    if re.match(_RULE, typed):
-        return parsed(typed)
-    normalized = fold(typed)
+    if re.match(_RRULE_PREFIX, text):
+        return parse_rrule(text)
+    normalized = normalize_phrase(text)
     for is_expected, language in product((False, True), get_input_languages()):
-        phrase = terms(normalized, language, is_expected=is_expected)
-        phrase = re.sub(_LISTED, r"every \1", phrase.replace("eod", "cob"))
-        _explain(typed, phrase)
-        parts, matches = _Parts(get_weekend_days(zone)), split(phrase, _PATTERNS)
-        if matches and all(_take(parts, groups) for groups in matches):
-            rules = [*dict.fromkeys(checked(rule) for rule in _rules(parts))]
+        phrase = to_grammar_terms(normalized, language, is_expected=is_expected)
+        phrase = re.sub(_COUNT_WITH_LIST, r"every \1", phrase.replace("eod", "cob"))
+        _reject_known_mistakes(text, phrase)
+        parts, matches = _RuleParts(get_weekend_days(timezone)), split_phrase(phrase, _PATTERNS)
+        if matches and all(_add_match(parts, groups) for groups in matches):
+            rules = [*dict.fromkeys(validate_rule(rule) for rule in _iter_rules(parts))]
             if len(rules) > 1:
-                raise _unclear(typed, *rules[:2])
+                raise _make_ambiguity_error(text, *rules[:2])
             if rules:
                 return rules[0]
-    return _in_zone(typed, zone)
+    return _parse_with_timezone(text, timezone)
 
 
-def _unclear(typed: str, one: RRule, other: RRule) -> ParseError:
-    options = [(in_words(rule), rule.spelt()) for rule in (one, other)]
+def _make_ambiguity_error(text: str, first_rule: RRule, second_rule: RRule) -> ParseError:
+    options = [(describe_rule(rule), rule.serialize()) for rule in (first_rule, second_rule)]
     (first, _), (second, _) = options
     message = Text(
-        "“{typed}” can be {one}, or {other}. Which one do you mean?", typed=typed, one=first, other=second
+        "“{typed}” can be {one}, or {other}. Which one do you mean?", typed=text, one=first, other=second
     )
     return ParseError(
         message, *((Text("{rhythm}", rhythm=description), rule) for description, rule in options)
     )
 
 
-def _has_end(typed: str, phrase: str) -> bool:
+def _has_end(text: str, phrase: str) -> bool:
     """Return whether a recurrence says when it stops: `daily until friday`, `every monday for 3 weeks`.
 
     The term "by" also stands for "until" and "for". Only the word itself is a deadline within each period, as in
     `every friday by 17:00`, and only if the period is longer: `daily by friday` has an end.
     """
-    if re.search(rf"\b(?:every day|workday)\b.* by (?:the )?{WEEKDAY}", phrase):
+    if re.search(rf"\b(?:every day|workday)\b.* by (?:the )?{WEEKDAY_PATTERN}", phrase):
         return True
     recurrence = re.search(r"\b(?:every|workday) .*", phrase)
-    return recurrence is not None and recurrence[0].split().count("by") > typed.casefold().split().count("by")
+    return recurrence is not None and recurrence[0].split().count("by") > text.casefold().split().count("by")
 
 
-def _explain(typed: str, phrase: str) -> None:
+def _reject_known_mistakes(text: str, phrase: str) -> None:
     """Raise `ParseError` with specific advice if the phrase has a common mistake."""
     if "unclear" in phrase:
         raise ParseError(
             Text(
                 "“{typed}” can be twice as often or half as often. Write {examples}.",
-                typed=typed,
+                typed=text,
                 examples=join_or(
                     Code(Text("every 2 weeks")), Code(Text("every mon and thu")), Code(Text("every 2 months"))
                 ),
             )
         )
-    if _has_end(typed, phrase):
+    if _has_end(text, phrase):
         raise ParseError(
             Text("A recurrence cannot have an end. Leave it out, and cancel the series when it is over.")
         )
-    if re.search(_COUNTED, phrase):
+    if re.search(_COUNT, phrase):
         raise ParseError(
             Text("On which days? Write them out: {example}.", example=Code(Text("every mon and thu")))
         )
     if "every 2/3 day" in phrase:  # The meaning of "cada tercer día" depends on the country.
-        raise _unclear(typed, *(RRule(freq=Freq.DAILY, interval=days) for days in (2, 3)))
+        raise _make_ambiguity_error(text, *(RRule(freq=Frequency.DAILY, interval=days) for days in (2, 3)))
     if weeks := re.search(r"\bevery (?:7/(8)|14/(15)) day\b", phrase):
         in_weeks = Text("every week") if weeks[1] else Text("every 2 weeks")
         day_count = int(weeks[1] or weeks[2])
         days = Text("every {n} days", n=day_count)
         message = Text(
             "“{typed}” can mean whole weeks or so many days. Write {weeks} or {days}.",
-            typed=typed,
+            typed=text,
             weeks=Code(in_weeks),
             days=Code(days),
         )
@@ -191,13 +209,13 @@ def _explain(typed: str, phrase: str) -> None:
         )
 
 
-def _in_zone(typed: str, home: str) -> RRule:
+def _parse_with_timezone(text: str, default_timezone: str) -> RRule:
     """Parse a rule that ends in a time zone, as in "every friday 17:00 UTC", or raise `ParseError`."""
-    words = typed.split()
-    for end in range(1, min(len(words), _LONGEST_ZONE + 1)):
+    words = text.split()
+    for end in range(1, min(len(words), _MAX_TIMEZONE_WORDS + 1)):
         rule_text, timezone_name = " ".join(words[:-end]), " ".join(words[-end:])
-        timezones = meant_zones(fold(timezone_name))
-        rule = read(rule_text, home) if timezones else None
+        timezones = list_timezone_candidates(normalize_phrase(timezone_name))
+        rule = parse_rule_phrase(rule_text, default_timezone) if timezones else None
         if rule is None or not rule.hours:
             continue
         if len(timezones) > 1:  # An abbreviation such as "CET" is only correct for part of the year.
@@ -205,15 +223,15 @@ def _in_zone(typed: str, home: str) -> RRule:
             raise ParseError(
                 Text("Name a city in place of {zone}, as in {example}.", zone=timezone_name, example=example)
             )
-        return replace(rule, zone=timezones[0])
-    raise _unread(typed)
+        return replace(rule, timezone=timezones[0])
+    raise _make_unknown_error(text)
 
 
-def _unread(typed: str) -> NoRhythm:
-    return NoRhythm(
+def _make_unknown_error(text: str) -> UnknownRecurrenceError:
+    return UnknownRecurrenceError(
         Text(
             "I cannot read “{typed}” as a rhythm. Try {examples}.",
-            typed=typed,
+            typed=text,
             examples=join_or(
                 Code(Text("every tuesday 14:00")),
                 Code(Text("every 2 weeks on mon and thu")),
@@ -224,96 +242,98 @@ def _unread(typed: str) -> NoRhythm:
 
 
 @dataclass(slots=True)
-class _Parts:
+class _RuleParts:
     """The components of a recurrence, collected from anywhere in the phrase."""
 
     weekend: frozenset[int]
-    freq: Freq | None = None
+    freq: Frequency | None = None
     interval: int = 1
     count: int | None = None
     every: bool = False
     weekdays: set[int] = field(default_factory=set)
-    single: int = 0
+    named_weekday_count: int = 0
     """The number of weekdays that were named individually."""
-    excepted: set[int] = field(default_factory=set)
-    nths: set[tuple[int, int]] = field(default_factory=set)
+    excluded_weekdays: set[int] = field(default_factory=set)
+    nth_weekdays: set[tuple[int, int]] = field(default_factory=set)
     """Pairs of a position within the month and a weekday."""
     nth_workday: int = 0
-    numbers: list[int] = field(default_factory=list)
+    month_days: list[int] = field(default_factory=list)
     month: int = 0
     day_parts: list[str] = field(default_factory=list)
     """Any of "morning", "afternoon" and "evening"."""
-    hours: list[Hour] = field(default_factory=list)
+    times: list[TimeOfDay] = field(default_factory=list)
 
 
-def _take(parts: _Parts, given: dict[str, str]) -> bool:
+def _add_match(parts: _RuleParts, groups: dict[str, str]) -> bool:
     """Add one pattern match to the parts. Return False if it is invalid or contradicts an earlier one."""
-    parts.every = parts.every or "every" in given
-    if "one_of" in given:
+    parts.every = parts.every or "every" in groups
+    if "one_of" in groups:
         if parts.count not in (None, 1):
             return False
-        parts.count = int(given["one_of"].replace("other", "2").split()[-1])
-    if "count" in given:
-        if parts.count is not None or not int(given["count"]):
+        parts.count = int(groups["one_of"].replace("other", "2").split()[-1])
+    if "count" in groups:
+        if parts.count is not None or not int(groups["count"]):
             return False
-        parts.count = int(given["count"])
-    if "unit" in given:
+        parts.count = int(groups["count"])
+    if "unit" in groups:
         if parts.freq:
             return False
-        parts.freq, parts.interval = _UNITS[given["unit"]]
-    if "weekday" in given:
-        parts.weekdays.add(WEEKDAYS.index(given["weekday"]))
-        parts.single += 1
-    if "first" in given:
-        first, last = WEEKDAYS.index(given["first"]), WEEKDAYS.index(given["last"])
+        parts.freq, parts.interval = _UNITS[groups["unit"]]
+    if "weekday" in groups:
+        parts.weekdays.add(WEEKDAYS.index(groups["weekday"]))
+        parts.named_weekday_count += 1
+    if "first" in groups:
+        first, last = WEEKDAYS.index(groups["first"]), WEEKDAYS.index(groups["last"])
         parts.weekdays.update((first + ahead) % 7 for ahead in range((last - first) % 7 + 1))
-    if "workdays" in given:
+    if "workdays" in groups:
         parts.weekdays.update({*range(7)} - parts.weekend)
-    if "except" in given:
-        days = given["except"].replace("weekend", "sat sun").split()
-        parts.excepted.update(WEEKDAYS.index(day) for day in days if day in WEEKDAYS)
-    if "nths" in given:
-        nths = [LAST if nth == "last" else int(nth[1]) for nth in re.findall(r"#\d|last", given["nths"])]
-        if given["of"] == "workday":
+    if "except" in groups:
+        days = groups["except"].replace("weekend", "sat sun").split()
+        parts.excluded_weekdays.update(WEEKDAYS.index(day) for day in days if day in WEEKDAYS)
+    if "nths" in groups:
+        nths = [
+            LAST_IN_MONTH if nth == "last" else int(nth[1]) for nth in re.findall(r"#\d|last", groups["nths"])
+        ]
+        if groups["of"] == "workday":
             parts.nth_workday = nths[0]
-            return len(nths) == 1 and nths[0] in (1, LAST)
-        parts.nths.update((nth, WEEKDAYS.index(given["of"])) for nth in nths)
-    if "number" in given:
-        parts.numbers.append(LAST if given["number"] == "last" else int(given["number"]))
-    if "edge" in given:
-        parts.numbers.append(_EDGES[given["edge"]])
-    if "month" in given:
+            return len(nths) == 1 and nths[0] in (1, LAST_IN_MONTH)
+        parts.nth_weekdays.update((nth, WEEKDAYS.index(groups["of"])) for nth in nths)
+    if "number" in groups:
+        parts.month_days.append(LAST_IN_MONTH if groups["number"] == "last" else int(groups["number"]))
+    if "edge" in groups:
+        parts.month_days.append(_MONTH_EDGES[groups["edge"]])
+    if "month" in groups:
         if parts.month:
             return False
-        parts.month = MONTHS.index(given["month"]) + 1
-    if "part" in given:
-        parts.day_parts.append(given["part"])
-    if given.keys() & {"clock", "whole", "name"}:
-        hour = stated(given)
+        parts.month = MONTHS.index(groups["month"]) + 1
+    if "part" in groups:
+        parts.day_parts.append(groups["part"])
+    if groups.keys() & {"clock", "whole", "name"}:
+        hour = parse_time_of_day(groups)
         if hour is None:
             return False
-        parts.hours.append(hour)
+        parts.times.append(hour)
     return True
 
 
-def _rules(parts: _Parts) -> Iterator[RRule]:
+def _iter_rules(parts: _RuleParts) -> Iterator[RRule]:
     """Yield every rule that the parts can mean, including its times of day."""
-    times = [hour.times for hour in parts.hours]
+    times = [hour.times for hour in parts.times]
     if parts.day_parts and times:
         day_parts = parts.day_parts if len(parts.day_parts) > 1 else parts.day_parts * len(times)
         if len(day_parts) != len(times):
             return
-        times = [hour.within(part) for hour, part in zip(parts.hours, day_parts, strict=True)]
+        times = [hour.list_in_day_part(part) for hour, part in zip(parts.times, day_parts, strict=True)]
     elif parts.day_parts:
-        times = [(timedelta(hours=PARTS[part][1]),) for part in parts.day_parts]
-    if len(times) > 1 and parts.single + len(parts.numbers) + len(parts.nths) > 1:
+        times = [(timedelta(hours=DAY_PARTS[part][1]),) for part in parts.day_parts]
+    if len(times) > 1 and parts.named_weekday_count + len(parts.month_days) + len(parts.nth_weekdays) > 1:
         return  # "monday at 9 and thursday at 17:00"
-    for rule, hours in product(_repeated(parts), product(*times)):
+    for rule, hours in product(_iter_day_rules(parts), product(*times)):
         if not hours:
             yield rule
-        elif rule.freq is not Freq.HOURLY:
+        elif rule.freq is not Frequency.HOURLY:
             # 24:00 becomes 23:59 so that it stays on its day. In a daily rule it is the same as 00:00.
-            last = timedelta(0) if rule.freq is Freq.DAILY else END_OF_DAY
+            last = timedelta(0) if rule.freq is Frequency.DAILY else END_OF_DAY
             minutes = {(last if time == _DAY else time) / timedelta(minutes=1) for time in hours}
             minute = min(minutes) % 60
             if minute.is_integer() and all(total % 60 == minute for total in minutes):
@@ -322,47 +342,51 @@ def _rules(parts: _Parts) -> Iterator[RRule]:
                 )
 
 
-def _repeated(parts: _Parts) -> Iterator[RRule]:
+def _iter_day_rules(parts: _RuleParts) -> Iterator[RRule]:
     """Yield every rule that the parts can mean, without times of day."""
     interval = parts.interval * (parts.count or 1)
-    is_daily = parts.freq is Freq.DAILY and interval == 1
-    if parts.excepted:
+    is_daily = parts.freq is Frequency.DAILY and interval == 1
+    if parts.excluded_weekdays:
         if not (is_daily or parts.weekdays or parts.day_parts):
             return
-        parts.weekdays = (parts.weekdays or {*range(7)}) - parts.excepted
+        parts.weekdays = (parts.weekdays or {*range(7)}) - parts.excluded_weekdays
         if not parts.weekdays:
             return
-    has_month_day = bool(parts.nths or parts.numbers or parts.nth_workday)
-    if sum(map(bool, (parts.weekdays, parts.nths, parts.numbers, parts.nth_workday))) > 1:
+    has_month_day = bool(parts.nth_weekdays or parts.month_days or parts.nth_workday)
+    if sum(map(bool, (parts.weekdays, parts.nth_weekdays, parts.month_days, parts.nth_workday))) > 1:
         return
     if parts.month:
-        if has_month_day and parts.freq in (None, Freq.YEARLY):
-            yield _dated(parts, RRule(freq=Freq.YEARLY, interval=interval, months=(parts.month,)))
+        if has_month_day and parts.freq in (None, Frequency.YEARLY):
+            yield _with_month_days(
+                parts, RRule(freq=Frequency.YEARLY, interval=interval, months=(parts.month,))
+            )
     elif has_month_day:
-        if parts.freq is None and parts.every and len(parts.nths) == 1:
-            ((nth, weekday),) = parts.nths
+        if parts.freq is None and parts.every and len(parts.nth_weekdays) == 1:
+            ((nth, weekday),) = parts.nth_weekdays
             if nth > 1:  # "every second tuesday"
-                yield RRule(freq=Freq.WEEKLY, interval=nth, weekdays=((0, weekday),))
-        is_repeated = parts.every or len(parts.nths) > 1 or len(parts.numbers) > 1
-        if parts.freq is Freq.MONTHLY or (parts.freq is None and is_repeated):
-            yield _dated(parts, RRule(freq=Freq.MONTHLY, interval=interval))
+                yield RRule(freq=Frequency.WEEKLY, interval=nth, weekdays=((0, weekday),))
+        is_repeated = parts.every or len(parts.nth_weekdays) > 1 or len(parts.month_days) > 1
+        if parts.freq is Frequency.MONTHLY or (parts.freq is None and is_repeated):
+            yield _with_month_days(parts, RRule(freq=Frequency.MONTHLY, interval=interval))
     elif parts.weekdays:
-        if parts.freq is Freq.DAILY and interval % 7 == 0:  # "every 14 days on monday"
-            parts.freq, interval = Freq.WEEKLY, interval // 7
-        if is_daily or parts.freq in (None, Freq.WEEKLY):
-            weekdays = ordered({(0, day) for day in parts.weekdays})
-            yield RRule(freq=Freq.WEEKLY, interval=interval, weekdays=weekdays)
-    elif parts.freq or parts.day_parts or (parts.every and parts.hours):
-        yield RRule(freq=parts.freq or Freq.DAILY, interval=interval)
+        if parts.freq is Frequency.DAILY and interval % 7 == 0:  # "every 14 days on monday"
+            parts.freq, interval = Frequency.WEEKLY, interval // 7
+        if is_daily or parts.freq in (None, Frequency.WEEKLY):
+            weekdays = sort_weekdays({(0, day) for day in parts.weekdays})
+            yield RRule(freq=Frequency.WEEKLY, interval=interval, weekdays=weekdays)
+    elif parts.freq or parts.day_parts or (parts.every and parts.times):
+        yield RRule(freq=parts.freq or Frequency.DAILY, interval=interval)
 
 
-def _dated(parts: _Parts, rule: RRule) -> RRule:
-    if parts.nths:
-        return replace(rule, weekdays=ordered(parts.nths))
+def _with_month_days(parts: _RuleParts, rule: RRule) -> RRule:
+    if parts.nth_weekdays:
+        return replace(rule, weekdays=sort_weekdays(parts.nth_weekdays))
     if parts.nth_workday:
-        return replace(rule, weekdays=ordered({(0, day) for day in WORKING}), position=parts.nth_workday)
-    if len(parts.numbers) == 1 and parts.numbers[0] > 0:
-        days, position = clamped_days(parts.numbers[0], *rule.months)
+        return replace(
+            rule, weekdays=sort_weekdays({(0, day) for day in MONDAY_TO_FRIDAY}), position=parts.nth_workday
+        )
+    if len(parts.month_days) == 1 and parts.month_days[0] > 0:
+        days, position = clamp_month_day(parts.month_days[0], *rule.months)
         return replace(rule, days=days, position=position)
-    numbers = {LAST if number == 31 else number for number in parts.numbers}
+    numbers = {LAST_IN_MONTH if number == 31 else number for number in parts.month_days}
     return replace(rule, days=tuple(sorted(numbers, key=lambda day: (day < 0, day))))

@@ -5,7 +5,7 @@ from enum import Enum
 
 from bot.frozen import frozen
 
-LONGEST = 100
+MAX_PHRASE_LENGTH = 100
 """The longest date phrase that is parsed, in characters."""
 
 
@@ -24,9 +24,9 @@ class DayBoundary(Enum):
 class DateCandidate:
     """One interpretation of a date phrase."""
 
-    at: datetime
+    instant: datetime
     """The point in time, timezone-aware and in UTC."""
-    zone: str
+    timezone: str
     """The time zone it was interpreted in: an IANA name, "UTC", or a fixed offset such as "+02:00"."""
 
 
@@ -34,7 +34,7 @@ class DateParseError(ValueError):
     """A phrase that is not a date. `text` is the input, truncated to 100 characters."""
 
     def __init__(self, text: str) -> None:
-        self.text = text if len(text) <= LONGEST else text[: LONGEST - 1] + "…"
+        self.text = text if len(text) <= MAX_PHRASE_LENGTH else text[: MAX_PHRASE_LENGTH - 1] + "…"
         super().__init__(self.text)
 
 
@@ -45,7 +45,7 @@ class InvalidDateError(DateParseError):
 class AmbiguousDateError(ValueError):
     """A phrase with several meanings. `candidates` pairs each with an unambiguous spelling."""
 
-    def __init__(self, text: str, readings: tuple[tuple[str, DateCandidate], ...]) -> None:
+    def __init__(self, text: str, candidates: tuple[tuple[str, DateCandidate], ...]) -> None:
         self.text = text
-        self.readings = readings
+        self.candidates = candidates
         super().__init__(text)

@@ -9,22 +9,22 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final
 
-from bot.dates.timezones import known_zone
+from bot.dates.timezones import find_timezone
 from bot.errors import ParseError
 from bot.frozen import frozen
 from bot.i18n import Code, Text, join_and
 
-LAST: Final = -1
-WORKING: Final = (0, 1, 2, 3, 4)
+LAST_IN_MONTH: Final = -1
+MONDAY_TO_FRIDAY: Final = (0, 1, 2, 3, 4)
 DEFAULT_HOUR: Final = 9
-_LONGEST: Final = 300
+_MAX_RULE_LENGTH: Final = 300
 _LEAP_YEAR: Final = 2028
 _WEEKDAYS: Final = ("MO", "TU", "WE", "TH", "FR", "SA", "SU")
 _WEEKDAY: Final = rf"\+?([1-5]|-1)?({'|'.join(_WEEKDAYS)})"
-_MOST_DATES: Final = 12
+_MAX_DATES: Final = 12
 
 
-class Freq(StrEnum):
+class Frequency(StrEnum):
     """The supported values of a rule's FREQ part."""
 
     HOURLY = "HOURLY"
@@ -34,7 +34,13 @@ class Freq(StrEnum):
     YEARLY = "YEARLY"
 
 
-_MOST: Final = {Freq.HOURLY: 720, Freq.DAILY: 366, Freq.WEEKLY: 104, Freq.MONTHLY: 60, Freq.YEARLY: 10}
+_MAX_INTERVALS: Final = {
+    Frequency.HOURLY: 720,
+    Frequency.DAILY: 366,
+    Frequency.WEEKLY: 104,
+    Frequency.MONTHLY: 60,
+    Frequency.YEARLY: 10,
+}
 """The largest interval for each frequency, in that frequency's unit."""
 
 
@@ -46,7 +52,7 @@ class RRule:
     occurrence. `hours` are local time. An hourly rule has none, and is computed in UTC.
     """
 
-    freq: Freq
+    freq: Frequency
     interval: int = 1
     months: tuple[int, ...] = ()
     days: tuple[int, ...] = ()
@@ -57,108 +63,113 @@ class RRule:
     """BYSETPOS: the first (1) or last (-1) of the matching days, or all of them (0)."""
     hours: tuple[int, ...] = ()
     minute: int | None = None
-    zone: str = ""
+    timezone: str = ""
     """The time zone that the user named, as in "17:00 UTC". If empty, the caller's applies."""
 
     @property
-    def clamped(self) -> int:
+    def clamped_day(self) -> int:
         """The day of the month that falls back to the last day in shorter months, or 0 if there is none."""
-        return self.days[-1] if self.position == LAST and self.days else 0
+        return self.days[-1] if self.position == LAST_IN_MONTH and self.days else 0
 
     @property
-    def may_miss(self) -> bool:
+    def skips_periods(self) -> bool:
         """Whether some months or years have no matching day."""
         shortest = [28 if month == 2 else monthrange(_LEAP_YEAR, month)[1] for month in self.months] or [28]
-        is_missing = not self.clamped and any(day > min(shortest) for day in self.days)
+        is_missing = not self.clamped_day and any(day > min(shortest) for day in self.days)
         return is_missing or any(nth == 5 for nth, _ in self.weekdays)
 
     @property
-    def lacks_day(self) -> bool:
+    def needs_anchor_day(self) -> bool:
         """Whether no day was given, so that the rule takes it from its first occurrence."""
-        return self.freq not in (Freq.HOURLY, Freq.DAILY) and not (self.days or self.weekdays)
+        return self.freq not in (Frequency.HOURLY, Frequency.DAILY) and not (self.days or self.weekdays)
 
     @property
     def times(self) -> tuple[tuple[int, int], ...]:
         """The local times of day as sorted (hour, minute) pairs. The default is 09:00."""
         return tuple((hour, self.minute or 0) for hour in self.hours or (DEFAULT_HOUR,))
 
-    def spelt(self) -> str:
+    def serialize(self) -> str:
         """Return the rule in RFC 5545 syntax, with an additional TZID part if it names a time zone."""
         parts = {
             "FREQ": self.freq.value,
             "INTERVAL": self.interval if self.interval > 1 else "",
-            "BYMONTH": _joined(self.months),
-            "BYMONTHDAY": _joined(self.days),
+            "BYMONTH": _join_numbers(self.months),
+            "BYMONTHDAY": _join_numbers(self.days),
             "BYDAY": ",".join(f"{nth or ''}{_WEEKDAYS[day]}" for nth, day in self.weekdays),
             "BYSETPOS": self.position or "",
-            "BYHOUR": _joined(self.hours),
+            "BYHOUR": _join_numbers(self.hours),
             "BYMINUTE": "" if self.minute is None else self.minute,
-            "TZID": self.zone,
+            "TZID": self.timezone,
         }
         return ";".join(f"{name}={value}" for name, value in parts.items() if value != "")
 
 
-def _joined(numbers: tuple[int, ...]) -> str:
+def _join_numbers(numbers: tuple[int, ...]) -> str:
     return ",".join(map(str, numbers))
 
 
-def clamped_days(day: int, month: int = 0) -> tuple[tuple[int, ...], int]:
+def clamp_month_day(day: int, month: int = 0) -> tuple[tuple[int, ...], int]:
     """Return the BYMONTHDAY and BYSETPOS values for a day that falls back to a shorter month's last.
 
     If a month is given, only 29 February needs the fallback.
     """
     is_clamped = (month, day) == (2, 29) if month else day > 28
-    return (tuple(range(28, day + 1)), LAST) if is_clamped else ((day,), 0)
+    return (tuple(range(28, day + 1)), LAST_IN_MONTH) if is_clamped else ((day,), 0)
 
 
-def checked(rule: RRule) -> RRule:
+def validate_rule(rule: RRule) -> RRule:
     """Validate a rule and return it in canonical form.
 
     Raises:
         ParseError: The interval is out of range, or the rule would never occur or cannot be described.
     """
-    if not 1 <= rule.interval <= _MOST[rule.freq]:
+    if not 1 <= rule.interval <= _MAX_INTERVALS[rule.freq]:
         raise ParseError(
-            Text("The number in it can be from 1 to {most}. Choose one of these.", most=_MOST[rule.freq])
+            Text(
+                "The number in it can be from 1 to {most}. Choose one of these.",
+                most=_MAX_INTERVALS[rule.freq],
+            )
         )
     longest = max((monthrange(_LEAP_YEAR, month)[1] for month in rule.months), default=31)
     if 0 in rule.days or max(rule.days, default=0) > 31 or min(rule.days, default=0) > longest:
         raise ParseError(Text("There is never such a day. Choose one that the calendar has."))
-    if not _is_known(rule) or (rule.position and len(rule.hours) > 1):
-        raise _not_understood()
-    if rule.freq is Freq.HOURLY:
+    if not _is_describable(rule) or (rule.position and len(rule.hours) > 1):
+        raise _make_unsupported_error()
+    if rule.freq is Frequency.HOURLY:
         return replace(rule, minute=rule.minute or 0)
     if rule.minute is not None and not rule.hours:
-        raise _not_understood()
-    if rule.freq is Freq.DAILY and rule.weekdays:
-        rule = replace(rule, freq=Freq.WEEKLY)
-    if rule.freq is Freq.WEEKLY and rule.interval == 1 and len(rule.weekdays) == len(_WEEKDAYS):
-        return replace(rule, freq=Freq.DAILY, weekdays=())
+        raise _make_unsupported_error()
+    if rule.freq is Frequency.DAILY and rule.weekdays:
+        rule = replace(rule, freq=Frequency.WEEKLY)
+    if rule.freq is Frequency.WEEKLY and rule.interval == 1 and len(rule.weekdays) == len(_WEEKDAYS):
+        return replace(rule, freq=Frequency.DAILY, weekdays=())
     return rule
 
 
-def _is_known(rule: RRule) -> bool:
+def _is_describable(rule: RRule) -> bool:
     """Return whether `recurrence_text` can describe the days of a rule."""
     has_month_day = bool(rule.days or rule.position or any(nth for nth, _ in rule.weekdays))
     match rule.freq:
-        case Freq.HOURLY:
+        case Frequency.HOURLY:
             return not (has_month_day or rule.months or rule.weekdays or rule.hours)
-        case Freq.DAILY | Freq.WEEKLY:
-            every_few_days = rule.freq is Freq.DAILY and rule.interval > 1
+        case Frequency.DAILY | Frequency.WEEKLY:
+            every_few_days = rule.freq is Frequency.DAILY and rule.interval > 1
             return not (has_month_day or rule.months or (every_few_days and rule.weekdays))
-        case Freq.MONTHLY if rule.months:
+        case Frequency.MONTHLY if rule.months:
             return False
-        case Freq.YEARLY if bool(rule.months) != bool(rule.days or rule.weekdays):
+        case Frequency.YEARLY if bool(rule.months) != bool(rule.days or rule.weekdays):
             return False
-    if len(rule.months) * (1 if rule.clamped else len(rule.days or rule.weekdays)) > _MOST_DATES:
+    if len(rule.months) * (1 if rule.clamped_day else len(rule.days or rule.weekdays)) > _MAX_DATES:
         return False
     if rule.position:
-        is_working = not rule.days and rule.weekdays == tuple((0, day) for day in WORKING)
-        return is_working or (not rule.weekdays and (rule.days, rule.position) == clamped_days(rule.clamped))
+        is_working = not rule.days and rule.weekdays == tuple((0, day) for day in MONDAY_TO_FRIDAY)
+        return is_working or (
+            not rule.weekdays and (rule.days, rule.position) == clamp_month_day(rule.clamped_day)
+        )
     return not (rule.days and rule.weekdays) and all(nth for nth, _ in rule.weekdays)
 
 
-def _not_understood() -> ParseError:
+def _make_unsupported_error() -> ParseError:
     parts = ("FREQ", "INTERVAL", "BYMONTH", "BYMONTHDAY", "BYDAY", "BYHOUR", "BYMINUTE")
     return ParseError(
         Text(
@@ -170,19 +181,19 @@ def _not_understood() -> ParseError:
 
 
 @lru_cache(maxsize=1024)
-def parsed(text: str) -> RRule:
+def parse_rrule(text: str) -> RRule:
     """Parse and validate a rule in RFC 5545 syntax.
 
     Raises:
         ParseError: The rule is malformed or not supported.
     """
-    if len(text) > _LONGEST:
-        raise _not_understood()
+    if len(text) > _MAX_RULE_LENGTH:
+        raise _make_unsupported_error()
     parts: dict[str, str] = {}
     for part in text.upper().removeprefix("RRULE:").strip().strip(";").split(";"):
         name, _, value = (piece.strip() for piece in part.partition("="))
         if not value or name in parts:
-            raise _not_understood()
+            raise _make_unsupported_error()
         parts[name] = value
 
     def pop_numbers(name: str, min_value: int, max_value: int) -> tuple[int, ...]:
@@ -193,28 +204,28 @@ def parsed(text: str) -> RRule:
 
     try:
         (interval,) = pop_numbers("INTERVAL", 1, 100_000) or (1,)
-        (position,) = pop_numbers("BYSETPOS", LAST, 1) or (0,)
+        (position,) = pop_numbers("BYSETPOS", LAST_IN_MONTH, 1) or (0,)
         (minute,) = pop_numbers("BYMINUTE", 0, 59) or (None,)
         days = [re.fullmatch(_WEEKDAY, piece.strip()) for piece in parts.pop("BYDAY", "").split(",") if piece]
         rule = RRule(
-            freq=Freq(parts.pop("FREQ", "")),
+            freq=Frequency(parts.pop("FREQ", "")),
             interval=interval,
             months=pop_numbers("BYMONTH", 1, 12),
-            days=pop_numbers("BYMONTHDAY", LAST, 31),
-            weekdays=ordered({(int(day[1] or 0), _WEEKDAYS.index(day[2])) for day in days if day}),
+            days=pop_numbers("BYMONTHDAY", LAST_IN_MONTH, 31),
+            weekdays=sort_weekdays({(int(day[1] or 0), _WEEKDAYS.index(day[2])) for day in days if day}),
             position=position,
             hours=pop_numbers("BYHOUR", 0, 23),
             minute=minute,
-            zone=known_zone(parts.pop("TZID", "")) or "",
+            timezone=find_timezone(parts.pop("TZID", "")) or "",
         )
     except ValueError:
-        raise _not_understood() from None
+        raise _make_unsupported_error() from None
     # Weeks begin on Monday, and times have no seconds.
     if not all(days) or parts.pop("WKST", "MO") != "MO" or parts.pop("BYSECOND", "0") != "0" or parts:
-        raise _not_understood()
-    return checked(rule)
+        raise _make_unsupported_error()
+    return validate_rule(rule)
 
 
-def ordered(weekdays: set[tuple[int, int]]) -> tuple[tuple[int, int], ...]:
+def sort_weekdays(weekdays: set[tuple[int, int]]) -> tuple[tuple[int, int], ...]:
     """Sort (position, weekday) pairs in calendar order, with the last of the month at the end."""
     return tuple(sorted(weekdays, key=lambda pair: (pair[0] < 0, pair)))

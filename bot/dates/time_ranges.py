@@ -6,8 +6,8 @@ import re
 from typing import Final
 
 from bot.dates.durations import is_duration, parse_minutes
-from bot.dates.predicates import is_time
-from bot.dates.tokenizer import fold
+from bot.dates.predicates import is_date_or_recurrence
+from bot.dates.tokenizer import normalize_phrase
 from bot.frozen import frozen
 from bot.i18n.input_words import cache_per_language, compile_localized
 
@@ -16,21 +16,21 @@ _CLOCK: Final = (
     r"(?: ?(?:{oclock}|h|hrs)(?!\w))?(?: ?([ap])m?\b)?"
 )
 """A time of day. The groups are the hour, the minutes, "half", and the "a" or "p" of am and pm."""
-_HOURS: Final = (
+_CLOCK_RANGE: Final = (
     rf"(?:(?<!\S)(?:{{from}}|{{of}}|{{since}}|{{between}}) )?(?<![\d:./+-]){_CLOCK}"
     rf"(?: ?- ?| (?:{{to}}|{{through}}|{{until}}|till?|{{and}}) )(?:(?:上午|下午|晚上|中午) )?{_CLOCK}(?![\w:./-])"
 )
-_PASTED: Final = (
+_PASTE_CLEANUP_RULES: Final = (
     (r"[⋅·•|]", " "),
     (r"(?<=\d) ?[~～] ?(?=\d)", "-"),
     (r"(?i)(?<=\w) \(\d\d?(?::\d\d| ?[ap]m)[^()]*\)?$", ""),  # The same time in another zone: "(9am EST)"
 )
 """Rewrites that remove what calendar applications put around a date."""
-_LENGTH_LAST: Final = r" for \d+ ?[a-z]+$"
+_TRAILING_DURATION: Final = r" for \d+ ?[a-z]+$"
 """A duration at the end, which the date parser would add to the date."""
 _UNTIL_NOON: Final = r"(?:(?:\d|[ap]m) ?- ?|(?::\d\d|[ap]m) to )(?:noon|midday|midnight)\b"
 """A range such as "10am-noon", of which the date parser would read only the end."""
-_IN_FIGURES: Final = (
+_CLOCK_REWRITE_RULES: Final = (
     # "12 noon" is a single time, but after a month the 12 may be the day.
     (
         r"(^|\b\d\w* [a-z]+,? |\b(?!jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|the)\w+,? )12 (?=noon|midday)",
@@ -46,7 +46,7 @@ _IN_FIGURES: Final = (
 )
 """Rewrites that let `_CLOCK` match the times in "noon to 1" and "thursday 1530"."""
 _NOON: Final = 12 * 60
-_LAST_SMALL_HOUR: Final = 6
+_LAST_AFTERNOON_HOUR: Final = 6
 """The last hour that is taken as pm if neither am nor pm is given."""
 
 
@@ -65,34 +65,34 @@ class TimeRange:
 
 
 @cache_per_language(1024)
-def parse_time_range(typed: str) -> TimeRange | None:
+def parse_time_range(text: str) -> TimeRange | None:
     """Split a phrase into a start and a duration, or return None if it has no date or recurrence."""
-    for pattern, replacement in _PASTED:
-        typed = re.sub(pattern, replacement, typed)
-    normalized = fold(typed)
-    if is_time(typed) and not re.search(f"{_LENGTH_LAST}|{_UNTIL_NOON}", normalized):
-        return TimeRange(typed)
-    for spelling, replacement in _IN_FIGURES:
+    for pattern, replacement in _PASTE_CLEANUP_RULES:
+        text = re.sub(pattern, replacement, text)
+    normalized = normalize_phrase(text)
+    if is_date_or_recurrence(text) and not re.search(f"{_TRAILING_DURATION}|{_UNTIL_NOON}", normalized):
+        return TimeRange(text)
+    for spelling, replacement in _CLOCK_REWRITE_RULES:
         normalized = re.sub(spelling, replacement, normalized)
-    for match in compile_localized(_HOURS).finditer(normalized):
-        start_time, minutes = _from_to(match.groups()[:4], match.groups()[4:])
+    for match in compile_localized(_CLOCK_RANGE).finditer(normalized):
+        start_time, minutes = _resolve_clock_range(match.groups()[:4], match.groups()[4:])
         start = " ".join(f"{normalized[: match.start()]} {start_time} {normalized[match.end() :]}".split())
-        if is_time(start):
+        if is_date_or_recurrence(start):
             return TimeRange(start, minutes)
     words = normalized.split()
     for index in range(1, len(words)):
         start, duration = " ".join(words[:index]), " ".join(words[index:])
-        if is_duration(duration) and is_time(start):
+        if is_duration(duration) and is_date_or_recurrence(start):
             return TimeRange(start, parse_minutes(duration))
-    return next((TimeRange(phrase) for phrase in (typed, normalized) if is_time(phrase)), None)
+    return next((TimeRange(phrase) for phrase in (text, normalized) if is_date_or_recurrence(phrase)), None)
 
 
-def _from_to(first: tuple[str | None, ...], last: tuple[str | None, ...]) -> tuple[str, int]:
+def _resolve_clock_range(first: tuple[str | None, ...], last: tuple[str | None, ...]) -> tuple[str, int]:
     """Return the start time, and the minutes until the end, from the groups of two `_CLOCK` matches."""
-    (start, is_clear), (end, is_end_clear) = _since_midnight(*first), _since_midnight(*last)
+    (start, is_clear), (end, is_end_clear) = _to_minutes(*first), _to_minutes(*last)
     if not is_clear and last[-1]:  # `2-3pm`, `11-1pm`
         start = (end - (end - start) % _NOON) % (2 * _NOON)
-    elif not is_clear and start // 60 <= _LAST_SMALL_HOUR:
+    elif not is_clear and start // 60 <= _LAST_AFTERNOON_HOUR:
         start += _NOON
     minutes = (end - start) % (2 * _NOON if is_end_clear else _NOON)
     is_backwards = minutes > _NOON and end < start if is_end_clear else 0 < (start - end) % _NOON <= 60
@@ -100,7 +100,7 @@ def _from_to(first: tuple[str | None, ...], last: tuple[str | None, ...]) -> tup
     return f"{hour}:{start % 60:02}", 0 if is_backwards else minutes
 
 
-def _since_midnight(*clock: str | None) -> tuple[int, bool]:
+def _to_minutes(*clock: str | None) -> tuple[int, bool]:
     """Return the minutes since midnight, and whether the half of the day is unambiguous."""
     hour, minute, half, letter = (group or "" for group in clock)
     minutes = int(hour) * 60 + (30 if half else int(minute or 0))

@@ -7,21 +7,21 @@ from collections.abc import Mapping
 from datetime import timedelta
 from typing import Final
 
-from bot.dates.tokenizer import MONTH, groups
+from bot.dates.tokenizer import MONTH_PATTERN, collect_group_names
 from bot.frozen import frozen
 
 END_OF_DAY: Final = timedelta(hours=23, minutes=59)
 _HALF_DAY: Final = timedelta(hours=12)
 _DAY: Final = timedelta(days=1)
 
-PARTS: Final = {"morning": (0, 9, 12), "afternoon": (12, 14, 18), "evening": (17, 18, 24)}
+DAY_PARTS: Final = {"morning": (0, 9, 12), "afternoon": (12, 14, 18), "evening": (17, 18, 24)}
 """The earliest, default and latest hour of each part of the day."""
-_NAMES: Final = {"noon": (12,), "midnight": (0, 24), "cob": (17,)}
+_NAMED_HOURS: Final = {"noon": (12,), "midnight": (0, 24), "cob": (17,)}
 
-_NO_DATE: Final = rf"(?! (?:of )?{MONTH}\b(?! (?:the )?#?\d\d?\b))"
+_NO_DATE: Final = rf"(?! (?:of )?{MONTH_PATTERN}\b(?! (?:the )?#?\d\d?\b))"
 """A lookahead that rejects the day of a date, but still reads "5 march 15th" as an hour and a date."""
 _MINUTES: Final = rf"(?: (?P<minutes>\d\d?)(?: min|(?<=\d\d){_NO_DATE}|$)| minus (?P<less>\d\d?))?"
-HOURS: Final = (
+TIME_PATTERNS: Final = (
     r"(?:at )?(?P<clock>\d\d?[:.]\d\d(?::\d\d(?:\.\d+)?)?)(?: (?P<half>[ap]m))?(?: (?:h|hour|oclock)\b)?",
     r"(?:at )?(?P<clock>\d{3,4}) (?P<half>[ap]m)",
     r"at (?P<clock>\d{4})",
@@ -36,57 +36,59 @@ HOURS: Final = (
     r"(?:at )?(?P<name>noon|midnight|cob)(?: minus (?P<less>\d\d?))?",
 )
 """The patterns for a time of day, in grammar terms."""
-HOUR_GROUPS: Final = groups(HOURS)
+TIME_GROUPS: Final = collect_group_names(TIME_PATTERNS)
 
 
 @frozen
-class Hour:
+class TimeOfDay:
     """A time of day as offsets from midnight, of which there are several if it is ambiguous."""
 
     times: tuple[timedelta, ...]
-    twelve: bool = False
+    may_be_12_hour: bool = False
     """Whether it may have been given on the 12-hour clock."""
 
-    def within(self, part: str) -> tuple[timedelta, ...]:
+    def list_in_day_part(self, part: str) -> tuple[timedelta, ...]:
         """List the times that fall in a part of the day: nine in the evening is 21:00."""
-        earliest, _, latest = (timedelta(hours=hour) for hour in PARTS[part])
-        shifts = (timedelta(0), _HALF_DAY, -_HALF_DAY) if self.twelve else (timedelta(0),)
+        earliest, _, latest = (timedelta(hours=hour) for hour in DAY_PARTS[part])
+        shifts = (timedelta(0), _HALF_DAY, -_HALF_DAY) if self.may_be_12_hour else (timedelta(0),)
         shifted = (time + shift for time in self.times for shift in shifts)
         return tuple(dict.fromkeys(time for time in shifted if earliest <= time <= latest))
 
 
-def stated(given: Mapping[str, str]) -> Hour | None:
+def parse_time_of_day(groups: Mapping[str, str]) -> TimeOfDay | None:
     """Build a time of day from the groups of a `TIME_PATTERNS` match, or return None if it is invalid."""
-    minutes = given.get("minutes", "0").replace("half", "30")
-    adjustment = timedelta(minutes=int(minutes) - int(given.get("less", "0")))
+    minutes = groups.get("minutes", "0").replace("half", "30")
+    adjustment = timedelta(minutes=int(minutes) - int(groups.get("less", "0")))
     if abs(adjustment) >= timedelta(hours=1):
         return None
-    if name := given.get("name"):
-        return Hour(tuple(timedelta(hours=hour) + adjustment for hour in _NAMES[name]))
-    digits = given.get("clock") or given["whole"]
-    time = _on_clock(digits) if "clock" in given else timedelta(hours=int(digits))
+    if name := groups.get("name"):
+        return TimeOfDay(tuple(timedelta(hours=hour) + adjustment for hour in _NAMED_HOURS[name]))
+    digits = groups.get("clock") or groups["whole"]
+    time = _parse_clock_time(digits) if "clock" in groups else timedelta(hours=int(digits))
     if time is None or time > _DAY:
         return None
-    if half := given.get("half"):
+    if half := groups.get("half"):
         if not timedelta(hours=1) <= time < timedelta(hours=13):
             return None
-        return Hour((time % _HALF_DAY + (_HALF_DAY if half == "pm" else timedelta(0)) + adjustment,))
+        return TimeOfDay((time % _HALF_DAY + (_HALF_DAY if half == "pm" else timedelta(0)) + adjustment,))
     leading_zero = digits.startswith("0")
     if not timedelta(0) <= time + adjustment <= _DAY or (
-        time == _DAY and given.keys().isdisjoint({"clock", "h"})
+        time == _DAY and groups.keys().isdisjoint({"clock", "h"})
     ):
         return None
-    if "clock" in given or "h" in given or leading_zero:
+    if "clock" in groups or "h" in groups or leading_zero:
         # "5:30" and "2h" can be am or pm. "2:30" is taken literally, because people write it about daylight
         # saving changes.
-        earliest = timedelta(hours=1 if "h" in given else 3)
+        earliest = timedelta(hours=1 if "h" in groups else 3)
         may_be_later = not leading_zero and earliest <= time < timedelta(hours=7)
         times = (time + adjustment, time + adjustment + _HALF_DAY) if may_be_later else (time + adjustment,)
-        return Hour(times, twelve=not leading_zero and time < timedelta(hours=13))
-    return Hour(tuple(candidate + adjustment for candidate in _bare(int(digits))), twelve=True)
+        return TimeOfDay(times, may_be_12_hour=not leading_zero and time < timedelta(hours=13))
+    return TimeOfDay(
+        tuple(candidate + adjustment for candidate in _resolve_bare_hour(int(digits))), may_be_12_hour=True
+    )
 
 
-def _bare(hour: int) -> tuple[timedelta, ...]:
+def _resolve_bare_hour(hour: int) -> tuple[timedelta, ...]:
     """Return the times that a bare number can mean: 1 to 6 are pm, and 7 can be either."""
     time = timedelta(hours=hour)
     if 1 <= hour <= 6:
@@ -94,11 +96,11 @@ def _bare(hour: int) -> tuple[timedelta, ...]:
     return (time, time + _HALF_DAY) if hour == 7 else (time,)
 
 
-def _on_clock(figures: str) -> timedelta | None:
+def _parse_clock_time(digits: str) -> timedelta | None:
     """Parse digits such as "17:30", "9.30" or "530" into the time since midnight."""
-    if figures.isdigit():
-        figures = f"{figures[:-2]}:{figures[-2:]}"
-    hour, minute, *rest = re.split(r"[:.]", figures)
+    if digits.isdigit():
+        digits = f"{digits[:-2]}:{digits[-2:]}"
+    hour, minute, *rest = re.split(r"[:.]", digits)
     second = int(rest[0]) if rest else 0
     fraction = int(rest[1].ljust(6, "0")) if len(rest) > 1 else 0
     if int(minute) > 59 or second > 59:

@@ -8,16 +8,16 @@ from importlib.resources import files
 from typing import Final
 from zoneinfo import ZoneInfo
 
-from bot.dates.keywords import get_keywords, plain
+from bot.dates.keywords import get_keywords, normalize_keyword
 from bot.dates.times import END_OF_DAY
-from bot.dates.tokenizer import fold
-from bot.i18n.catalog import SOURCE_LANGUAGE, cities_in
-from bot.i18n.input_words import cache_per_language, get_input_languages, vocabulary
+from bot.dates.tokenizer import normalize_phrase
+from bot.i18n.catalog import SOURCE_LANGUAGE, load_city_names
+from bot.i18n.input_words import cache_per_language, get_input_languages, load_vocabulary
 
 _OFFSET = re.compile(
     r"(?P<utc>utc|gmt)?(?P<sign>[+-])(?P<h>\d\d?)(?::?(?P<m>[0-5]\d)(?::(?P<s>[0-5]\d))?)?", re.ASCII
 )
-_WESTMOST, _EASTMOST = timedelta(hours=-12), timedelta(hours=14)
+_MIN_OFFSET, _MAX_OFFSET = timedelta(hours=-12), timedelta(hours=14)
 
 _REGIONS = (
     "Africa/",
@@ -32,7 +32,7 @@ _REGIONS = (
 )
 
 # Last components of IANA names that are not cities, or are ambiguous.
-_NO_CITIES = {
+_EXCLUDED_CITY_NAMES = {
     "abbreviations": "act,knox in,lhi,nsw",
     "points of the compass": "north,south,west",
     "other words": "christmas,easter,resolute,reunion,virgin",
@@ -40,7 +40,7 @@ _NO_CITIES = {
 }
 
 # Common meeting cities that IANA does not list, or lists twice.
-CITIES = {
+CITY_ALIASES = {
     "Africa/Johannesburg": "cape town,pretoria",
     "Africa/Lagos": "abuja",
     "America/Argentina/Buenos_Aires": "buenos aires",
@@ -96,11 +96,11 @@ _ABBREVIATIONS: Final = {
     "-12:00": "aoe,anywhere on earth",
 }
 """The abbreviations that may follow a time, by time zone. Some belong to two zones."""
-SEASONS: Final = (datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 7, 1, tzinfo=UTC))
+SEASON_SAMPLES: Final = (datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 7, 1, tzinfo=UTC))
 """One instant in January and one in July, for comparing standard and daylight saving time."""
 
-USUAL_WEEKEND: Final = frozenset((5, 6))
-WEEKENDS: Final = {
+DEFAULT_WEEKEND: Final = frozenset((5, 6))
+WEEKENDS_BY_TIMEZONE: Final = {
     **dict.fromkeys(
         (
             "Africa/Algiers",
@@ -128,39 +128,40 @@ default, because offices also close on Saturday.
 """
 
 
-def get_weekend_days(zone: str) -> frozenset[int]:
+def get_weekend_days(timezone: str) -> frozenset[int]:
     """Return the weekend days in the country of a time zone, where Monday is 0."""
-    return WEEKENDS.get(zone, USUAL_WEEKEND)
+    return WEEKENDS_BY_TIMEZONE.get(timezone, DEFAULT_WEEKEND)
 
 
-def meant_zones(folded: str) -> tuple[str, ...]:
+def list_timezone_candidates(normalized: str) -> tuple[str, ...]:
     """List the time zones that a normalised name or abbreviation can mean next to a time."""
-    timezone = _of_folded(folded)
+    timezone = _find_by_normalized_name(normalized)
     if timezone:
         return (timezone,)
-    named = _called_beside_hours().get(folded, "")
-    return (named,) if "/" in named else _by_letters().get(named or folded, ())
+    named = _load_translated_aliases().get(normalized, "")
+    return (named,) if "/" in named else _index_abbreviations().get(named or normalized, ())
 
 
-def main_zone(folded: str) -> str | None:
+def find_main_timezone(normalized: str) -> str | None:
     """Return the time zone that a normalised country name usually means next to a time, or None."""
-    named = _called_beside_hours().get(folded, "")
+    named = _load_translated_aliases().get(normalized, "")
     return named if "/" in named else None
 
 
-def is_city(folded: str) -> bool:
+def is_city(normalized: str) -> bool:
     """Return whether a normalised name is a city, and so may also occur in ordinary text."""
-    return "/" not in folded and "/" in (_of_folded(folded) or "")
+    return "/" not in normalized and "/" in (_find_by_normalized_name(normalized) or "")
 
 
 @cache
-def _by_letters() -> dict[str, tuple[str, ...]]:
+def _index_abbreviations() -> dict[str, tuple[str, ...]]:
     """Map each abbreviation to its time zones, and to the fixed offset that it has for half the year."""
     index: dict[str, tuple[str, ...]] = {}
     for name, abbreviations in _ABBREVIATIONS.items():
-        samples = [day.astimezone(get_timezone(name)) for day in SEASONS]
+        samples = [day.astimezone(get_timezone(name)) for day in SEASON_SAMPLES]
         offsets = {
-            str(sample.tzname()).lower(): _spelt(sample.utcoffset() or timedelta(0)) for sample in samples
+            str(sample.tzname()).lower(): _format_offset(sample.utcoffset() or timedelta(0))
+            for sample in samples
         }
         for abbreviation in abbreviations.split(","):
             fixed_offset = (offsets[abbreviation],) if abbreviation in offsets else ()
@@ -169,7 +170,7 @@ def _by_letters() -> dict[str, tuple[str, ...]]:
 
 
 @cache_per_language(1000)  # Platforms send the user's time zone with every request.
-def known_zone(name: str) -> str | None:
+def find_timezone(name: str) -> str | None:
     """Return the normalised name of the time zone that `name` refers to, or None.
 
     These are accepted:
@@ -180,25 +181,29 @@ def known_zone(name: str) -> str | None:
 
     Abbreviations such as EST, CET and IST are not. They refer to several places, or are wrong for half the year.
     """
-    exact = _names().get(_key(name))  # Fast path: platforms send exact IANA names.
-    return exact or _of_folded(fold(name)) or _translated_names().get(plain(name))
-
-
-def _of_folded(folded: str) -> str | None:
-    folded = folded.replace("_", " ")
-    if folded.startswith(("utc", "gmt")):
-        folded = folded.replace(" ", "")
-    translated = _translated_names()
-    # Normalisation inserts spaces into names in scripts that have none.
+    exact = _load_names().get(_normalize_name(name))  # Fast path: platforms send exact IANA names.
     return (
-        _names().get(folded)
-        or _offset_name(folded)
-        or translated.get(folded)
-        or translated.get(folded.replace(" ", ""))
+        exact
+        or _find_by_normalized_name(normalize_phrase(name))
+        or _load_translated_names().get(normalize_keyword(name))
     )
 
 
-def local_to_utc(at_wall: datetime, zone: str, *, second: bool = False) -> datetime:
+def _find_by_normalized_name(normalized: str) -> str | None:
+    normalized = normalized.replace("_", " ")
+    if normalized.startswith(("utc", "gmt")):
+        normalized = normalized.replace(" ", "")
+    translated = _load_translated_names()
+    # Normalisation inserts spaces into names in scripts that have none.
+    return (
+        _load_names().get(normalized)
+        or _normalize_offset(normalized)
+        or translated.get(normalized)
+        or translated.get(normalized.replace(" ", ""))
+    )
+
+
+def local_to_utc(local: datetime, timezone: str, *, second_occurrence: bool = False) -> datetime:
     """Convert a naive local time to UTC.
 
     A time skipped by daylight saving resolves to the first minute after the gap. A repeated time resolves
@@ -208,140 +213,153 @@ def local_to_utc(at_wall: datetime, zone: str, *, second: bool = False) -> datet
         KeyError: The time zone is unknown.
         OverflowError: The result is outside the supported date range.
     """
-    tz = get_timezone(zone)
+    tz = get_timezone(timezone)
     while True:
-        instant = at_wall.replace(tzinfo=tz, fold=int(second)).astimezone(UTC)
-        if instant.astimezone(tz).replace(tzinfo=None, fold=0) == at_wall.replace(fold=0):
+        instant = local.replace(tzinfo=tz, fold=int(second_occurrence)).astimezone(UTC)
+        if instant.astimezone(tz).replace(tzinfo=None, fold=0) == local.replace(fold=0):
             return instant
-        at_wall = at_wall.replace(second=0, microsecond=0) + timedelta(minutes=1)
+        local = local.replace(second=0, microsecond=0) + timedelta(minutes=1)
 
 
-def to_local_date(at: datetime, zone: str) -> date:
+def to_local_date(instant: datetime, timezone: str) -> date:
     """Return the calendar date of an instant in a time zone."""
-    return at.astimezone(get_timezone(zone)).date()
+    return instant.astimezone(get_timezone(timezone)).date()
 
 
-def start_of_day(at: datetime, zone: str) -> datetime:
+def start_of_day(instant: datetime, timezone: str) -> datetime:
     """Return the beginning of the local day that contains an instant, in UTC."""
-    return local_to_utc(datetime.combine(to_local_date(at, zone), time()), zone)
+    return local_to_utc(datetime.combine(to_local_date(instant, timezone), time()), timezone)
 
 
-def end_of_day(at: datetime, zone: str, days_later: int = 0) -> datetime:
+def end_of_day(instant: datetime, timezone: str, days_later: int = 0) -> datetime:
     """Return 23:59 on the local day of an instant, or `days_later` days after it, in UTC.
 
     This is the time of a deadline that is given as a date.
     """
-    day = to_local_date(at, zone) + timedelta(days=days_later)
-    return local_to_utc(datetime.combine(day, time()) + END_OF_DAY, zone)
+    day = to_local_date(instant, timezone) + timedelta(days=days_later)
+    return local_to_utc(datetime.combine(day, time()) + END_OF_DAY, timezone)
 
 
-def is_whole_day(at: datetime, zone: str) -> bool:
+def is_end_of_day(instant: datetime, timezone: str) -> bool:
     """Return whether an instant is 23:59 local time, so that as a deadline it stands for the whole day."""
-    return at.replace(second=0, microsecond=0) == end_of_day(at, zone)
+    return instant.replace(second=0, microsecond=0) == end_of_day(instant, timezone)
 
 
-def get_city_name(zone: str) -> str:
+def get_city_name(timezone: str) -> str:
     """Return the English city name of a time zone: "Nairobi" for Africa/Nairobi."""
-    return zone.rpartition("/")[2].replace("_", " ")
+    return timezone.rpartition("/")[2].replace("_", " ")
 
 
 @lru_cache(maxsize=1024)
-def get_timezone(zone: str) -> tzinfo:
+def get_timezone(name: str) -> tzinfo:
     """Return the `tzinfo` for a name returned by `find_timezone`, or raise `KeyError` if it is unknown."""
-    match = _OFFSET.fullmatch(zone)
-    return timezone(_offset(match)) if match else ZoneInfo(zone)
+    match = _OFFSET.fullmatch(name)
+    return timezone(_parse_offset(match)) if match else ZoneInfo(name)
 
 
-def named_zones() -> tuple[str, ...]:
+def list_timezone_names() -> tuple[str, ...]:
     """List the normalised names that `find_timezone` accepts, apart from offsets."""
-    return (*_names(), *_translated_names())
+    return (*_load_names(), *_load_translated_names())
 
 
-def zone_names() -> tuple[str, ...]:
+def list_timezone_keywords() -> tuple[str, ...]:
     """List every name, alias and abbreviation that can denote a time zone next to a time."""
-    return (*named_zones(), *_by_letters(), *_called_beside_hours())
+    return (*list_timezone_names(), *_index_abbreviations(), *_load_translated_aliases())
 
 
 @cache
-def _names() -> dict[str, str]:
-    excluded = {city for listed in _NO_CITIES.values() for city in listed.split(",")}
+def _load_names() -> dict[str, str]:
+    excluded = {city for listed in _EXCLUDED_CITY_NAMES.values() for city in listed.split(",")}
     # `zoneinfo.available_timezones` opens about 600 files, and is a thousand times slower.
     iana_names = {
         name for name in files("tzdata").joinpath("zones").read_text("ascii").split() if "/" in name
     }
     regional = {
-        _key(name.partition("/")[2]): name for name in sorted(iana_names) if name.startswith(_REGIONS)
+        _normalize_name(name.partition("/")[2]): name
+        for name in sorted(iana_names)
+        if name.startswith(_REGIONS)
     }
     cities = {city: name for city, name in regional.items() if city not in excluded}
     aliases = {
-        city: name for name, listed in CITIES.items() if name in iana_names for city in listed.split(",")
+        city: name
+        for name, listed in CITY_ALIASES.items()
+        if name in iana_names
+        for city in listed.split(",")
     }
     return (
         cities
         | aliases
-        | {_key(name): name for name in iana_names}
+        | {_normalize_name(name): name for name in iana_names}
         | {"utc": "UTC", "gmt": "UTC", "z": "UTC"}
     )
 
 
 @cache_per_language(16)
-def _translated_names() -> Mapping[str, str]:
+def _load_translated_names() -> Mapping[str, str]:
     """Map city names in the current input languages, other than English, to their time zones."""
-    english_names, excluded = _names(), {city for known in _NO_CITIES.values() for city in known.split(",")}
+    english_names, excluded = (
+        _load_names(),
+        {city for known in _EXCLUDED_CITY_NAMES.values() for city in known.split(",")},
+    )
     translated: dict[str, str] = {}
     for language in get_input_languages():
         if language != SOURCE_LANGUAGE:
-            spellings = get_keywords(language).answers
-            cities = {plain(city): timezone for timezone, city in cities_in(language).items()}
+            spellings = get_keywords(language).lenient_spellings
+            cities = {
+                normalize_keyword(city): timezone for timezone, city in load_city_names(language).items()
+            }
             translated |= {
                 city: timezone
                 for city, timezone in cities.items()
                 # "Reunião" also means "meeting".
-                if excluded.isdisjoint((city, _key(get_city_name(timezone)))) and city not in spellings
+                if excluded.isdisjoint((city, _normalize_name(get_city_name(timezone))))
+                and city not in spellings
             }
-            translated |= _listed(language, "places")
+            translated |= _load_name_table(language, "places")
     return {
-        name: english_names[_key(timezone)]
+        name: english_names[_normalize_name(timezone)]
         for name, timezone in translated.items()
-        if _key(timezone) in english_names and name not in english_names
+        if _normalize_name(timezone) in english_names and name not in english_names
     }
 
 
 @cache_per_language(16)
-def _called_beside_hours() -> Mapping[str, str]:
+def _load_translated_aliases() -> Mapping[str, str]:
     """Map the words that follow a time in other languages to a time zone or an English abbreviation."""
     return {
         name: timezone
         for language in get_input_languages()
         if language != SOURCE_LANGUAGE
-        for name, timezone in _listed(language, "clocks").items()
+        for name, timezone in _load_name_table(language, "clocks").items()
     }
 
 
-def _listed(language: str, key: str) -> dict[str, str]:
-    table = vocabulary(language).table.get(key, {})
-    return {plain(name): timezone for timezone, names in table.items() for name in names.split(", ")}
+def _load_name_table(language: str, key: str) -> dict[str, str]:
+    table = load_vocabulary(language).table.get(key, {})
+    return {
+        normalize_keyword(name): timezone for timezone, names in table.items() for name in names.split(", ")
+    }
 
 
-def _key(name: str) -> str:
+def _normalize_name(name: str) -> str:
     return name.lower().replace("_", " ")
 
 
-def _offset_name(text: str) -> str | None:
+def _normalize_offset(text: str) -> str | None:
     match = _OFFSET.fullmatch(text)
     # "friday +2" is more likely a typo than an offset.
     if not match or not (match["utc"] or len(match["h"]) == 2):
         return None
-    offset = _offset(match)
-    return _spelt(offset) if _WESTMOST <= offset <= _EASTMOST else None
+    offset = _parse_offset(match)
+    return _format_offset(offset) if _MIN_OFFSET <= offset <= _MAX_OFFSET else None
 
 
-def _offset(match: re.Match[str]) -> timedelta:
+def _parse_offset(match: re.Match[str]) -> timedelta:
     size = timedelta(hours=int(match["h"]), minutes=int(match["m"] or 0), seconds=int(match["s"] or 0))
     return -size if match["sign"] == "-" else size
 
 
-def _spelt(offset: timedelta) -> str:
+def _format_offset(offset: timedelta) -> str:
     if not offset:
         return "UTC"
     minutes, seconds = divmod(abs(int(offset.total_seconds())), 60)

@@ -9,18 +9,20 @@ from functools import cache
 from typing import Final
 
 from bot.dates.keywords import WEEKDAYS, KeywordTable, get_keywords
-from bot.dates.results import LONGEST
+from bot.dates.results import MAX_PHRASE_LENGTH
 from bot.i18n.input_words import get_input_languages
 
 MONTHS: Final = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
-WEEKDAY: Final = "(?:" + "|".join(WEEKDAYS) + ")"
-MONTH: Final = "(?:" + "|".join(MONTHS) + ")"
+WEEKDAY_PATTERN: Final = "(?:" + "|".join(WEEKDAYS) + ")"
+MONTH_PATTERN: Final = "(?:" + "|".join(MONTHS) + ")"
 
-_ANY_WEEKDAY: Final = rf"\b{WEEKDAY}\b"
+_ANY_WEEKDAY: Final = rf"\b{WEEKDAY_PATTERN}\b"
 _LETTER: Final = r"[^\W\d_]"
-_PLAIN: Final = str.maketrans("’‘ʼ′`´‐‑‒–—−ᵉʳºª：，（）？！。؟،؛～", "''''''------eroa:,()?!.?,;~")
-_BLANKS: Final = "\t\n\r"
-_TIDY: Final = (
+_ASCII_EQUIVALENTS: Final = str.maketrans(
+    "’‘ʼ′`´‐‑‒–—−ᵉʳºª：，（）？！。؟،؛～", "''''''------eroa:,()?!.?,;~"
+)
+_WHITESPACE: Final = "\t\n\r"
+_CLEANUP_RULES: Final = (
     (r"(?<=\b\d),5(?= ?[hdjwsmayчднм])", ".5"),  # 1,5 heure
     (r"[,()!]", " "),
     (r"[@~]", " at "),
@@ -37,8 +39,8 @@ _TIDY: Final = (
     (r"^(\d{4}-\d\d-\d\d(?:t\d\d:\d\d| \d\d:\d\d:\d\d)[\d:.]*)(-\d\d\S*)$", r"\1 \2"),
     (r"(?<=\d)t(?=\d)", " "),  # 2026-12-01T15:00
 )
-_WORDS_ALONE: Final = r"(?!(?i:.*ish))[A-Za-z]+(?: [A-Za-z]+)*"
-_PIECE: Final = re.compile(
+_PLAIN_WORDS: Final = r"(?!(?i:.*ish))[A-Za-z]+(?: [A-Za-z]+)*"
+_TOKEN: Final = re.compile(
     r"""(?P<figures> \d{4}([-/.])\d\d?\2\d\d? | \d\d?([-/.])\d\d?\3(?:\d{4}|\d\d)
           | \d\d?/\d\d? | \d\d?\.\d\d?\.
           | \d\d?:\d\d(?::\d\d(?:\.\d{1,6})?)? | \d{1,9}(?:\.\d{1,2})? )(?![\d:./]|-\d)
@@ -48,34 +50,34 @@ _PIECE: Final = re.compile(
     re.VERBOSE,
 )
 _ORDINAL: Final = re.compile(r"(\d\d?)-?([^\W\d]+)")
-UNIT: Final = "(?:h|hour|min|sec|day|workday|week|month|quarter|semester|year)"
+UNIT_PATTERN: Final = "(?:h|hour|min|sec|day|workday|week|month|quarter|semester|year)"
 
 
-_REWRITTEN: Final = (
-    (rf"\bmonth (?:of )?(?={MONTH}\b)", ""),  # "fin du mois de mai"
-    (rf"\bsep (?={UNIT}\b|{MONTH}\b)", "7 "),  # "sept jours", "le sept mai"
+_REWRITE_RULES: Final = (
+    (rf"\bmonth (?:of )?(?={MONTH_PATTERN}\b)", ""),  # "fin du mois de mai"
+    (rf"\bsep (?={UNIT_PATTERN}\b|{MONTH_PATTERN}\b)", "7 "),  # "sept jours", "le sept mai"
     (r"^(?:the )?(day|week|month|year) (?=(?:from|before|hence)\b)", r"1 \1 "),  # "the day after friday"
-    (rf"\b(\d+) 1/2 (?={UNIT}\b)", r"\1 half "),
-    (rf"\b(?:(\d+)|(every|next|this|coming|last)) 1 (?={UNIT}\b)", r"\1\2 "),  # «через 1 час»
-    (rf"^in (?=\d\d? (?:of )?{MONTH}\b)", ""),  # "em 15 de junho"
+    (rf"\b(\d+) 1/2 (?={UNIT_PATTERN}\b)", r"\1 half "),
+    (rf"\b(?:(\d+)|(every|next|this|coming|last)) 1 (?={UNIT_PATTERN}\b)", r"\1\2 "),  # «через 1 час»
+    (rf"^in (?=\d\d? (?:of )?{MONTH_PATTERN}\b)", ""),  # "em 15 de junho"
     (r"#?(\d\d?) nth\b", r"#\1"),  # «28 числа»
-    (rf"\b({MONTH}) of (?=20\d\d\b)", r"\1 "),  # "marzo del 2027"
+    (rf"\b({MONTH_PATTERN}) of (?=20\d\d\b)", r"\1 "),  # "marzo del 2027"
     (r"#?\b(\d\d?) (?:of (?=month\b)|(?:of )?(?=(?:this|next) month\b))", r"#\1 "),  # "28 de este mes"
     (r"\bday (?=\d\d? and \d)", "the "),  # "dias 1 e 15"
-    (rf"^in (?=\d+ {UNIT} before\b)", ""),  # «за 3 дня до 25 декабря»
-    (rf"^(20\d\d) ({MONTH})$", r"\2 \1"),  # 2027年1月
+    (rf"^in (?=\d+ {UNIT_PATTERN} before\b)", ""),  # «за 3 дня до 25 декабря»
+    (rf"^(20\d\d) ({MONTH_PATTERN})$", r"\2 \1"),  # 2027年1月
     (r"\b12 noon\b", "noon"),
     (r"\b([123]) noon\b", r"\1 pm"),
     (r"\bevery the(?= at\b|$)", "every day"),  # "todo dia"
     (r"\b(20\d\d) year\b", r"\1"),  # «2027 года»
-    (rf"^in (?={UNIT}$)", "in 1 "),  # «в течение недели»
+    (rf"^in (?={UNIT_PATTERN}$)", "in 1 "),  # «в течение недели»
     (r"\bless #(?=\d)", "less "),  # «в половине шестого»
-    (rf"\b(\d\d?)(?: oclock)? half\b(?! {UNIT})", r"30 past \1"),  # "las 5 y media"
+    (rf"\b(\d\d?)(?: oclock)? half\b(?! {UNIT_PATTERN})", r"30 past \1"),  # "las 5 y media"
     (r"\b(\d\d?)(?: oclock)? plus (\d\d?)\b", r"\2 past \1"),
     (r"\b(\d\d?)(?: oclock)? minus (\d\d?)\b", r"\2 less \1"),
     (r"\b(\d\d?) oclock (\d\d)(?: min)?\b", r"\1:\2"),  # 3点30分
     (r"(\b[1-4](?::[0-5]\d)?|less [1-5]) evening\b", r"\1 pm"),
-    (rf"\b(20\d\d) ({MONTH} #?\d\d?)\b", r"\2 \1"),  # 2027年12月15日
+    (rf"\b(20\d\d) ({MONTH_PATTERN} #?\d\d?)\b", r"\2 \1"),  # 2027年12月15日
     (r"^(?:by|before) (.+) inclusive$", r"by \1"),
     (r" inclusive\b", ""),
     (r"\b1 (?=(?:15|30) min\b)", ""),  # "a half hour"
@@ -83,26 +85,32 @@ _REWRITTEN: Final = (
     (r"\bh plus (?=\d)", "h "),  # "deux heures et quart"
     (r"\b(?<!\bin )([01]\d|2[0-3])([0-5]\d) (?:h|hour)\b", r"\1:\2"),  # "1630 hrs"
     (r"(?<=[\dhm]) at$", ""),  # "15h environ"
-    (rf"(\b{MONTH}|\b{WEEKDAY}|\btomorrow) from (?=\d\d?:\d\d$)", r"\1 at "),  # «10 декабря с 14:00»
+    (
+        rf"(\b{MONTH_PATTERN}|\b{WEEKDAY_PATTERN}|\btomorrow) from (?=\d\d?:\d\d$)",
+        r"\1 at ",
+    ),  # «10 декабря с 14:00»
     (r"\bin at (?=\d)", "in "),  # "in about 2 hours"
-    (rf"\binside (\d+) next (?={UNIT}\b)", r"in \1 "),  # "dans les 3 prochains jours"
+    (rf"\binside (\d+) next (?={UNIT_PATTERN}\b)", r"in \1 "),  # "dans les 3 prochains jours"
     (r"\bthis (?=(?:begin|mid|end) )", ""),  # "cette fin de semaine"
     (r"#([1-4]) quarter\b", r"q\1"),
     (r"\b1 times (?:every )?", "every "),
 )
 """Rewrites for terms whose meaning depends on their neighbours."""
-_FOLLOWING: Final = (
-    (rf"\b({MONTH}|easter -?\d+) next\b", r"\1"),  # "le 15 avril prochain"
+_TRAILING_ADJECTIVE_RULES: Final = (
+    (rf"\b({MONTH_PATTERN}|easter -?\d+) next\b", r"\1"),  # "le 15 avril prochain"
     (
-        rf"\b({WEEKDAY}|workday|week|month|quarter|semester|year|weekend) (this(?! week)|next|last)\b",
+        rf"\b({WEEKDAY_PATTERN}|workday|week|month|quarter|semester|year|weekend) (this(?! week)|next|last)\b",
         r"\2 \1",
     ),
-    (rf"\b({WEEKDAY}|today|tomorrow) in 8\b(?! (?:{UNIT}|{MONTH})\b)", r"1 week \1"),  # "lundi en huit"
-    (rf"\b({WEEKDAY}|today|tomorrow) in 15\b(?! (?:{UNIT}|{MONTH})\b)", r"2 week \1"),
+    (
+        rf"\b({WEEKDAY_PATTERN}|today|tomorrow) in 8\b(?! (?:{UNIT_PATTERN}|{MONTH_PATTERN})\b)",
+        r"1 week \1",
+    ),  # "lundi en huit"
+    (rf"\b({WEEKDAY_PATTERN}|today|tomorrow) in 15\b(?! (?:{UNIT_PATTERN}|{MONTH_PATTERN})\b)", r"2 week \1"),
 )
-_BESIDE_WEEKDAY: Final = ((r"\b7/8 day\b", "1 week"), (r"\b14/15 day\b", "2 week"))
+_WEEKDAY_RULES: Final = ((r"\b7/8 day\b", "1 week"), (r"\b14/15 day\b", "2 week"))
 """Rewrites that read "tous les 15 jours" and "dans 15 jours" as whole weeks next to a weekday."""
-_FIGURES: Final = (
+_LENIENT_RULES: Final = (
     # "2030" is a time only after a day, as in "tomorrow 2030".
     (
         rf"(?:(?<=\b(?:{'|'.join(WEEKDAYS)}|day|row) )|\b(?!20[234]))([01]\d|2[0-3])([0-5][05])(?= |$)",
@@ -110,18 +118,18 @@ _FIGURES: Final = (
     ),
     (r"\b(by|before|from) (?=\d\d?$)", r"\1 at "),
     (r"^(?:by )?(?=\d\d? (?:15|[2-5][05])$)", "at "),  # "five thirty"
-    (rf"^from (?=\d+ {UNIT}$)", "in "),  # "after 2 days"
+    (rf"^from (?=\d+ {UNIT_PATTERN}$)", "in "),  # "after 2 days"
 )
 """Rewrites that read bare numbers as times. They apply only where a date is expected, because free text may
 end in "by 3".
 """
-_ASIDE: Final = r"""(?x)(?<=[a-z]) (?: :(?=\ ) | \ ?[-/;|>]+\ (?=\d) )
+_IGNORED_PUNCTUATION: Final = r"""(?x)(?<=[a-z]) (?: :(?=\ ) | \ ?[-/;|>]+\ (?=\d) )
       | ["«»“”] | [\u2190-\u2bff\U0001f000-\U0001faff]
       | (?: \ [:;]-? | \ \.+ | \.\.+ | \?+ )$ """
 """Punctuation and emoji around a date, as in "due: friday?" and "friday :)"."""
 
 
-def fold(text: str) -> str:
+def normalize_phrase(text: str) -> str:
     """Normalise case, accents, quotes, dashes, digits and whitespace in a date phrase.
 
     Invisible formatting characters, which are common in pasted text, are dropped.
@@ -129,14 +137,14 @@ def fold(text: str) -> str:
     Returns:
         The normalised phrase, or "" if the text is too long or contains control characters.
     """
-    if len(text) > LONGEST:
+    if len(text) > MAX_PHRASE_LENGTH:
         return ""
-    if re.fullmatch(_WORDS_ALONE, text):
+    if re.fullmatch(_PLAIN_WORDS, text):
         return text.lower()  # Plain ASCII words need no further normalisation.
     chars = []
-    for char in unicodedata.normalize("NFD", text.casefold()).translate(_PLAIN):
+    for char in unicodedata.normalize("NFD", text.casefold()).translate(_ASCII_EQUIVALENTS):
         category = unicodedata.category(char)
-        if category == "Zs" or char in _BLANKS:
+        if category == "Zs" or char in _WHITESPACE:
             chars.append(" ")
         elif category in ("Cc", "Cs", "Co", "Cn"):
             return ""
@@ -147,56 +155,60 @@ def fold(text: str) -> str:
     normalized = "".join(chars)
     if not normalized.isascii():
         for language in get_input_languages():
-            normalized = _with_blanks(normalized, language)
-    for pattern, replacement in _rules(_TIDY):
+            normalized = _segment_words(normalized, language)
+    for pattern, replacement in _compile_rules(_CLEANUP_RULES):
         normalized = pattern.sub(replacement, normalized)
     return " ".join(normalized.split())
 
 
-def _with_blanks(folded: str, language: str) -> str:
+def _segment_words(normalized: str, language: str) -> str:
     """Insert spaces between words if the language has none, preferring the longest known word."""
     keywords = get_keywords(language)
     if not keywords.no_blanks:
-        return folded
-    for pattern, replacement in keywords.apart.items():
-        folded = re.sub(pattern, replacement, folded)
-    return _known_in_row(language).sub(lambda match: f" {_in_figures(match)} ", folded)
+        return normalized
+    for pattern, replacement in keywords.split_patterns.items():
+        normalized = re.sub(pattern, replacement, normalized)
+    return _compile_segmenter(language).sub(lambda match: f" {_convert_numeral(match)} ", normalized)
 
 
 @cache
-def _known_in_row(language: str) -> re.Pattern[str]:
+def _compile_segmenter(language: str) -> re.Pattern[str]:
     keywords = get_keywords(language)
-    words = {word for table in (keywords.answers, keywords.since, keywords.before_zone) for word in table}
+    words = {
+        word
+        for table in (keywords.lenient_spellings, keywords.start_prefixes, keywords.timezone_prefixes)
+        for word in table
+    }
     known = sorted((word for word in words if not word.isascii()), key=lambda word: (-len(word), word))
-    alternatives, endings = "|".join(map(re.escape, known)), "|".join(keywords.ordinals)
+    alternatives, endings = "|".join(map(re.escape, known)), "|".join(keywords.ordinal_suffixes)
     return re.compile(
-        rf"{alternatives}|(?P<number>[{_FIGURES_IN_WORDS}]+|\d+(?={endings}))(?P<ending>{endings})?"
+        rf"{alternatives}|(?P<number>[{_CHINESE_NUMERALS}]+|\d+(?={endings}))(?P<ending>{endings})?"
     )
 
 
-_FIGURES_IN_WORDS: Final = "〇零一二三四五六七八九十两"
+_CHINESE_NUMERALS: Final = "〇零一二三四五六七八九十两"
 
 
-def _in_figures(found: re.Match[str]) -> str:
+def _convert_numeral(match: re.Match[str]) -> str:
     """Convert a Chinese numeral to digits (`二十五号` to `25号`). Other matches are returned unchanged."""
-    number = found["number"]
+    number = match["number"]
     if not number or number.isascii():
-        return found[0]
+        return match[0]
     numerals = number.replace("〇", "零").replace("两", "二")
     if "十" in numerals:
         tens, _, ones = numerals.partition("十")
         if len(tens) > 1 or len(ones) > 1:
-            return found[0]
-        value = (_FIGURES_IN_WORDS.index(tens) - 1 if tens else 1) * 10 + (
-            _FIGURES_IN_WORDS.index(ones) - 1 if ones else 0
+            return match[0]
+        value = (_CHINESE_NUMERALS.index(tens) - 1 if tens else 1) * 10 + (
+            _CHINESE_NUMERALS.index(ones) - 1 if ones else 0
         )
-        return f"{value}{found['ending'] or ''}"
-    return "".join(str(_FIGURES_IN_WORDS.index(numeral) - 1) for numeral in numerals) + (
-        found["ending"] or ""
+        return f"{value}{match['ending'] or ''}"
+    return "".join(str(_CHINESE_NUMERALS.index(numeral) - 1) for numeral in numerals) + (
+        match["ending"] or ""
     )
 
 
-def terms(folded: str, language: str, *, is_expected: bool = False) -> str:
+def to_grammar_terms(normalized: str, language: str, *, is_expected: bool = False) -> str:
     """Translate a normalised phrase into grammar terms, or return "" if it has an unknown word.
 
     Args:
@@ -205,30 +217,32 @@ def terms(folded: str, language: str, *, is_expected: bool = False) -> str:
         is_expected: Whether a date was asked for, in which case more words and numbers are accepted.
     """
     keywords = get_keywords(language)
-    spellings = keywords.answers if is_expected else keywords.spellings
+    spellings = keywords.lenient_spellings if is_expected else keywords.spellings
     if is_expected and not keywords.month_first:
-        folded = re.sub(r"^(\d\d?)-(\d\d?)$", r"\1/\2", folded)
+        normalized = re.sub(r"^(\d\d?)-(\d\d?)$", r"\1/\2", normalized)
     if keywords.dashes_are_hours:
-        folded = re.sub(rf"(?<={_LETTER} )([01]?\d|2[0-3])-([0-5]\d)$", r"\1:\2", folded)
+        normalized = re.sub(rf"(?<={_LETTER} )([01]?\d|2[0-3])-([0-5]\d)$", r"\1:\2", normalized)
     if is_expected and keywords.month_leads:  # In Chinese, 12.15 is a date but 15.30 is a time.
-        folded = re.sub(r"^(1[0-2]|0?[1-9])\.([12]\d|3[01]|0?[1-9])$", r"\1/\2", folded)
-    words = _pieces(
-        (re.sub(_ASIDE, " ", folded) if is_expected else folded).replace("'", " "), spellings, keywords
+        normalized = re.sub(r"^(1[0-2]|0?[1-9])\.([12]\d|3[01]|0?[1-9])$", r"\1/\2", normalized)
+    words = _tokenize(
+        (re.sub(_IGNORED_PUNCTUATION, " ", normalized) if is_expected else normalized).replace("'", " "),
+        spellings,
+        keywords,
     )
-    text = _translated(words, spellings, keywords) if words else ""
-    return _rewritten(text, keywords, is_expected=is_expected) if text else ""
+    text = _translate_words(words, spellings, keywords) if words else ""
+    return _apply_rewrites(text, keywords, is_expected=is_expected) if text else ""
 
 
-def _translated(words: Sequence[str], spellings: Mapping[str, str], ways: KeywordTable) -> str:
+def _translate_words(words: Sequence[str], spellings: Mapping[str, str], keywords: KeywordTable) -> str:
     translated: list[str] = []
     i = 0
     while i < len(words):
-        for length in range(min(ways.longest, len(words) - i), 0, -1):
+        for length in range(min(keywords.max_words, len(words) - i), 0, -1):
             term = spellings.get(" ".join(words[i : i + length]))
             if term is not None:
                 break
         else:
-            length, term = 1, _number(words[i], ways)
+            length, term = 1, _to_number_term(words[i], keywords)
         if term is None:
             return ""
         translated.append(term)
@@ -238,50 +252,54 @@ def _translated(words: Sequence[str], spellings: Mapping[str, str], ways: Keywor
     return " ".join(term for term in translated if term)
 
 
-def _number(word: str, ways: KeywordTable) -> str | None:
-    if _is_ordinal(word, ways):
+def _to_number_term(word: str, keywords: KeywordTable) -> str | None:
+    if _is_ordinal(word, keywords):
         return f"#{int(re.sub(r'[^0-9]', '', word))}"
     return word if word[0].isdigit() or word == "+" or (word[0] == "q" and word[1:].isdigit()) else None
 
 
-def _is_ordinal(word: str, ways: KeywordTable) -> bool:
+def _is_ordinal(word: str, keywords: KeywordTable) -> bool:
     ordinal = _ORDINAL.fullmatch(word)
-    return ordinal is not None and ordinal[2] in ways.ordinals
+    return ordinal is not None and ordinal[2] in keywords.ordinal_suffixes
 
 
-def _rewritten(text: str, ways: KeywordTable, *, is_expected: bool) -> str:
+def _apply_rewrites(text: str, keywords: KeywordTable, *, is_expected: bool) -> str:
     if text.isalpha():
         return text  # The rewrite rules only apply to combinations of terms.
-    if ways.before_follows and text.endswith(" before"):
+    if keywords.before_follows and text.endswith(" before"):
         text = f"before {text.removesuffix(' before')}"
-    if ways.next_is_of_next_week:
-        text = re.sub(rf"\b((?:after)?next) (?={WEEKDAY}\b)", r"\1 week ", text)
-    if ways.dots_are_dates:
+    if keywords.next_is_of_next_week:
+        text = re.sub(rf"\b((?:after)?next) (?={WEEKDAY_PATTERN}\b)", r"\1 week ", text)
+    if keywords.dots_are_dates:
         text = re.sub(r"^((?:by |before |from )?\d\d?\.(?:0\d|1[0-2]))(?= |$)", r"\1.", text)
-        text = re.sub(rf"(\b{WEEKDAY} \d\d?\.(?:0\d|1[0-2]|[1-9]))(?= (?:at )?\d\d?(?::|$))", r"\1.", text)
-    following = _FOLLOWING if ways.adjectives_follow else ()
-    weeks = _BESIDE_WEEKDAY if re.search(_ANY_WEEKDAY, text) else ()
-    for pattern, replacement in _rules(_REWRITTEN, following, weeks, _FIGURES if is_expected else ()):
+        text = re.sub(
+            rf"(\b{WEEKDAY_PATTERN} \d\d?\.(?:0\d|1[0-2]|[1-9]))(?= (?:at )?\d\d?(?::|$))", r"\1.", text
+        )
+    following = _TRAILING_ADJECTIVE_RULES if keywords.adjectives_follow else ()
+    weeks = _WEEKDAY_RULES if re.search(_ANY_WEEKDAY, text) else ()
+    for pattern, replacement in _compile_rules(
+        _REWRITE_RULES, following, weeks, _LENIENT_RULES if is_expected else ()
+    ):
         text = pattern.sub(replacement, text)
     return text
 
 
-def _pieces(folded: str, spellings: Mapping[str, str], ways: KeywordTable) -> list[str] | None:
+def _tokenize(normalized: str, spellings: Mapping[str, str], keywords: KeywordTable) -> list[str] | None:
     """Split a phrase into words and numbers, or return None if it has a character that no date has."""
     tokens: list[str] = []
-    for word in folded.split():
-        if word in spellings or _is_ordinal(word, ways):
+    for word in normalized.split():
+        if word in spellings or _is_ordinal(word, keywords):
             tokens.append(word)
             continue
-        if word[0] in ways.prefixes and word[1:] in spellings:
+        if word[0] in keywords.prefixes and word[1:] in spellings:
             tokens += word[0], word[1:]
             continue
         position = 0
         while position < len(word):
-            match = _PIECE.match(word, position)
+            match = _TOKEN.match(word, position)
             if not match:
                 return None
-            if match["between"] == "-" and _is_range(tokens, word[match.end() :], spellings):
+            if match["between"] == "-" and _is_weekday_range(tokens, word[match.end() :], spellings):
                 tokens.append("to")
             elif not match["between"]:
                 tokens.append(match[0])
@@ -289,27 +307,27 @@ def _pieces(folded: str, spellings: Mapping[str, str], ways: KeywordTable) -> li
     return tokens
 
 
-def _is_range(before: list[str], after: str, spellings: Mapping[str, str]) -> bool:
+def _is_weekday_range(before: list[str], after: str, spellings: Mapping[str, str]) -> bool:
     """Return whether a hyphen joins two weekdays, as in "mon-fri"."""
     return bool(before) and spellings.get(before[-1]) in WEEKDAYS and spellings.get(after) in WEEKDAYS
 
 
-def groups(patterns: Iterable[str]) -> frozenset[str]:
+def collect_group_names(patterns: Iterable[str]) -> frozenset[str]:
     """Return the names of all named groups in some regular expressions."""
     return frozenset(name for pattern in patterns for name in re.findall(r"\(\?P<(\w+)>", pattern))
 
 
 @cache  # Compiled on first use to keep start-up fast.
-def _rules(*given: tuple[tuple[str, str], ...]) -> tuple[tuple[re.Pattern[str], str], ...]:
-    return tuple((re.compile(pattern), replacement) for rules in given for pattern, replacement in rules)
+def _compile_rules(*rule_sets: tuple[tuple[str, str], ...]) -> tuple[tuple[re.Pattern[str], str], ...]:
+    return tuple((re.compile(pattern), replacement) for rules in rule_sets for pattern, replacement in rules)
 
 
 @cache
-def _compiled(patterns: tuple[str, ...]) -> tuple[re.Pattern[str], ...]:
+def _compile_patterns(patterns: tuple[str, ...]) -> tuple[re.Pattern[str], ...]:
     return tuple(re.compile(rf"(?:{pattern})(?: |$)") for pattern in patterns)
 
 
-def split(phrase: str, patterns: tuple[str, ...]) -> list[dict[str, str]] | None:
+def split_phrase(phrase: str, patterns: tuple[str, ...]) -> list[dict[str, str]] | None:
     """Split a phrase into consecutive parts, using the first pattern that matches at each position.
 
     Returns:
@@ -318,7 +336,8 @@ def split(phrase: str, patterns: tuple[str, ...]) -> list[dict[str, str]] | None
     parts, position = [], 0
     while position < len(phrase):
         match = next(
-            (match for pattern in _compiled(patterns) if (match := pattern.match(phrase, position))), None
+            (match for pattern in _compile_patterns(patterns) if (match := pattern.match(phrase, position))),
+            None,
         )
         if match is None:
             return None

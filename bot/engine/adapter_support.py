@@ -10,15 +10,15 @@ from dataclasses import replace
 
 from bot.addresses import AccountRef
 from bot.engine.dispatcher import Engine
-from bot.engine.forms import allowed_suggestions
+from bot.engine.forms import list_allowed_suggestions
 from bot.errors import CommandError
 from bot.framework import drafts
-from bot.framework.buttons import YES
+from bot.framework.buttons import CONTINUE_PATH
 from bot.framework.params import PersonParam
 from bot.framework.permissions import require_permission
 from bot.models.interactions import Request, RequestSource, Suggestions, fields_to_arguments
 from bot.parse.parser import PreparedCommand
-from bot.parse.values import check_letters, clean_prefix
+from bot.parse.values import clean_prefix, require_valid_input
 from bot.ports import T, UnavailableError
 
 log = logging.getLogger(__name__)
@@ -26,19 +26,21 @@ log = logging.getLogger(__name__)
 
 async def suggest_values(engine: Engine[T], request: Request, param_name: str, prefix: str) -> Suggestions:
     """Suggest values for a parameter that is being typed. There are none if the caller may not use the command."""
-    signature = engine.specs.get(request.path)
+    signature = engine.signatures.get(request.path)
     if signature is None or param_name not in signature.by_name:
         return Suggestions(())
 
     def suggest(tx: T) -> Suggestions:
-        ctx = engine.make_context(tx, request, request.given)
+        ctx = engine.make_context(tx, request, request.arguments)
         return Suggestions(
-            tuple(allowed_suggestions(ctx, signature, signature.by_name[param_name], clean_prefix(prefix)))
+            tuple(
+                list_allowed_suggestions(ctx, signature, signature.by_name[param_name], clean_prefix(prefix))
+            )
         )
 
     try:
-        check_letters(request)
-        async with engine.user_queue.of(request.actor):
+        require_valid_input(request)
+        async with engine.user_queue.acquire(request.actor):
             return await engine.store.read(suggest)
     except CommandError:
         return Suggestions(())
@@ -51,13 +53,13 @@ async def list_user_groups(engine: Engine[T], request: Request) -> tuple[str, ..
     """List the user groups and roles that a permitted request names, so that the adapter can fetch their members."""
     text = (request.path or request.line).casefold()
     # Parsing every request twice would be slow, and only a few commands accept a user group.
-    if request.path != YES and not any(
+    if request.path != CONTINUE_PATH and not any(
         all(word in text for word in path) for path in engine.parser.user_group_paths
     ):
         return ()
     try:
         if request.source is RequestSource.FORM and not request.draft:
-            request = replace(request, given=fields_to_arguments(request.given))
+            request = replace(request, arguments=fields_to_arguments(request.arguments))
         prepared = await engine.parse_request(request)
         names = _list_possible_user_groups(prepared)
         if names:
@@ -78,7 +80,7 @@ def _list_possible_user_groups(prepared: PreparedCommand[T]) -> tuple[str, ...]:
         if param.takes_user_group:
             value = prepared.values.get(param.attribute, ())
             words = (value,) if isinstance(value, str) else value
-            is_single_name = isinstance(param.kind, PersonParam) and len(words) == 1
+            is_single_name = isinstance(param.type, PersonParam) and len(words) == 1
             names += [word for word in words if is_single_name or word.startswith("@")]
     return tuple(names)
 

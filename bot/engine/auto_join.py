@@ -6,56 +6,71 @@ from bot.blocks import ButtonRow, Paragraph
 from bot.errors import MembershipRequiredError
 from bot.framework import drafts
 from bot.framework.context import CommandContext
-from bot.framework.error_replies import refusal_reply
-from bot.framework.joining import JOIN, defer_draft, render_participation_policy, way_in
+from bot.framework.error_replies import render_command_error
+from bot.framework.joining import JOIN_PATH, defer_draft, render_join_control, render_participation_policy
 from bot.framework.payloads import KEY_MARK
-from bot.framework.signature import CHOSEN, GROUP, INEXACT, THEN, WINDOW
+from bot.framework.signature import (
+    GROUP_PARAM,
+    INEXACT_FLAG,
+    JOIN_DRAFT_KEY,
+    JOIN_UNSAVED_ARGUMENT,
+    OPEN_FORM_FLAG,
+)
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.parse.parser import PreparedCommand
 from bot.ports import Draft, T
 
 
-def offer(ctx: CommandContext[T], ready: PreparedCommand[T], refusal: MembershipRequiredError) -> Reply:
+def offer_to_join(
+    ctx: CommandContext[T], prepared: PreparedCommand[T], error: MembershipRequiredError
+) -> Reply:
     """Invite a non-member to join, and save their command so that it runs afterwards.
 
     A command that needs confirmation is not saved. For a caller who is already awaiting approval, the
     command is deferred until then.
     """
-    if JOIN not in ctx.registry.commands or ctx.group_or_none is None:
-        return refusal_reply(refusal, ctx.locale)
-    reason, draft = refusal.text, _draft_of(ctx, ready, refusal)
-    if ctx.person.waits:
-        if refusal.is_secret or not defer_draft(ctx, draft):
-            return refusal_reply(refusal, ctx.locale)
-        text = Text("{why} {waits}", why=reason, waits=ready.handler.join_prompt.deferral)
-        return Reply((Paragraph(text),), refusal.why, reader=ctx.locale)
+    if JOIN_PATH not in ctx.registry.commands or ctx.group_or_none is None:
+        return render_command_error(error, ctx.locale)
+    reason, draft = error.text, _make_draft(ctx, prepared, error)
+    if ctx.person_id.is_pending:
+        if error.is_secret or not defer_draft(ctx, draft):
+            return render_command_error(error, ctx.locale)
+        text = Text("{why} {waits}", why=reason, waits=prepared.handler.join_prompt.deferral)
+        return Reply((Paragraph(text),), error.code, locale=ctx.locale)
     values = {}
-    if not ready.needs_confirmation:
-        values[THEN] = ctx.generate_key()
-        ctx.tx.keep_draft(values[THEN], draft, draft.at or ctx.now)
-        if refusal.is_secret:
-            values |= ((CHOSEN, value) for _, value in drafts.secret_values(ready.signature, ready.arguments))
-    join_control = way_in(ctx.tx, ctx.group.id, Text("Choose"), **values)
+    if not prepared.needs_confirmation:
+        values[JOIN_DRAFT_KEY] = ctx.generate_key()
+        ctx.tx.save_draft(values[JOIN_DRAFT_KEY], draft, draft.saved_at or ctx.now)
+        if error.is_secret:
+            values |= (
+                (JOIN_UNSAVED_ARGUMENT, value)
+                for _, value in drafts.list_secret_values(prepared.signature, prepared.arguments)
+            )
+    join_control = render_join_control(ctx.tx, ctx.group.id, Text("Choose"), **values)
     text = Text("{why} Whom do you represent?", why=reason)
     if isinstance(join_control, ButtonRow):
         text = Text("{why} Join {group} to go on.", why=reason, group=ctx.group.name)
     return Reply(
         (Paragraph(text), join_control, *render_participation_policy(ctx.group)),
-        refusal.why,
-        reader=ctx.locale,
+        error.code,
+        locale=ctx.locale,
     )
 
 
-def _draft_of(ctx: CommandContext[T], ready: PreparedCommand[T], refusal: MembershipRequiredError) -> Draft:
+def _make_draft(
+    ctx: CommandContext[T], prepared: PreparedCommand[T], error: MembershipRequiredError
+) -> Draft:
     """Make a draft of the command's arguments, without the value of a secret."""
-    arguments = dict(refusal.carries) | drafts.draft_values(ctx.request, ready.signature, ready.arguments)
-    for name in drafts.secrets_of(ready.signature) & ready.arguments.keys():
-        arguments[name] = "" if refusal.is_secret else ready.arguments[name]
-    arguments[GROUP] = f"{KEY_MARK}{ctx.group.id}"
-    if not ready.is_exact:
-        arguments[INEXACT] = "yes"
-    if ready.wants_form:
-        arguments[WINDOW] = "yes"
-    saved_at = max(ctx.now, refusal.until or ctx.now)
-    return Draft(str(ctx.account), ready.signature.path, arguments, saved_at)
+    arguments = dict(error.hidden_values) | drafts.make_draft_values(
+        ctx.request, prepared.signature, prepared.arguments
+    )
+    for name in drafts.list_secret_params(prepared.signature) & prepared.arguments.keys():
+        arguments[name] = "" if error.is_secret else prepared.arguments[name]
+    arguments[GROUP_PARAM] = f"{KEY_MARK}{ctx.group.id}"
+    if not prepared.is_exact:
+        arguments[INEXACT_FLAG] = "yes"
+    if prepared.wants_form:
+        arguments[OPEN_FORM_FLAG] = "yes"
+    saved_at = max(ctx.now, error.until or ctx.now)
+    return Draft(str(ctx.account), prepared.signature.path, arguments, saved_at)

@@ -27,33 +27,33 @@ from bot.blocks import Paragraph
 from bot.engine import auto_join, prompts
 from bot.engine.entity_finder import find_omitted_lookup, infer_id
 from bot.engine.execution import CommandExecutor, execute_once, sync_membership
-from bot.engine.forms import only_lacks_values
+from bot.engine.forms import has_only_missing_values
 from bot.engine.profile_sync import ProfileSync
 from bot.engine.user_queue import PerUserQueue
 from bot.errors import CommandError, FieldError, FormRequired, MembershipRequiredError
 from bot.framework import delivery_status, drafts, error_replies
-from bot.framework.buttons import EDIT, NO, YES, details_button
+from bot.framework.buttons import CANCEL_PATH, CONTINUE_PATH, EDIT_PATH, make_details_button
 from bot.framework.context import CommandContext
-from bot.framework.pagination import MORE
+from bot.framework.pagination import SHOW_MORE_PATH
 from bot.framework.registry import Registry
-from bot.framework.signature import GROUP
+from bot.framework.signature import GROUP_PARAM
 from bot.i18n import Text
 from bot.i18n.catalog import find_language
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Form, Reply, Request, RequestSource, Response, UserLocale
 from bot.models.members import Person, resolve_locale
 from bot.parse.parser import CommandParser, PreparedCommand
-from bot.parse.values import check_letters, group_meant
+from bot.parse.values import parse_group_argument, require_valid_input
 from bot.ports import Clock, CommitUnknownError, QueuedMessage, Store, T, UnavailableError
 
 log = logging.getLogger(__name__)
 
-ENGINE_PATHS: Final = frozenset((EDIT, MORE, YES, NO))
+ENGINE_PATHS: Final = frozenset((EDIT_PATH, SHOW_MORE_PATH, CONTINUE_PATH, CANCEL_PATH))
 """The paths of buttons that continue or abandon a draft instead of naming a command."""
 _LONG_LINE_LENGTH: Final = 500
 """Characters. Longer lines are parsed in a thread, so that other users do not wait for them."""
 
-Result = tuple[Reply, Sequence[QueuedMessage]]
+ExecutionResult = tuple[Reply, Sequence[QueuedMessage]]
 """A handler's reply, and the messages that it added to the outbox."""
 
 
@@ -73,31 +73,31 @@ class Engine(Generic[T]):
         registry: Registry[T],
         store: Store[T],
         clock: Clock,
-        key: Callable[[], str],
-        chance: Callable[[], str] | None = None,
+        make_key: Callable[[], str],
+        make_seed: Callable[[], str] | None = None,
     ) -> None:
         self.registry = registry
         self.store = store
         self._clock = clock
-        self._make_key = key
-        self._make_seed = chance or key
+        self._make_key = make_key
+        self._make_seed = make_seed or make_key
         self._executor = CommandExecutor()
         self.parser = CommandParser(registry)
-        self.specs = self.parser.signatures
+        self.signatures = self.parser.signatures
         self.user_queue = PerUserQueue()
-        self.presence = ProfileSync(store, self.make_context)
-        self.answered: Counter[tuple[str, str]] = Counter()
+        self.profile_sync = ProfileSync(store, self.make_context)
+        self.request_counts: Counter[tuple[str, str]] = Counter()
         """The number of requests since the start, by command path and outcome."""
-        self.patience = timedelta(0)
+        self.delivery_wait = timedelta(0)
         """How long a reply may wait to learn whether its messages were delivered."""
 
     async def handle(self, request: Request) -> Response:
         """Answer a request. It never raises: every error becomes a reply."""
-        async with self.user_queue.of(request.actor):
+        async with self.user_queue.acquire(request.actor):
             try:
-                if request.path == NO:
-                    locale = await self._get_reader(request)
-                    return Reply((Paragraph(Text("Nothing was changed.")),), reader=locale)
+                if request.path == CANCEL_PATH:
+                    locale = await self._get_locale(request)
+                    return Reply((Paragraph(Text("Nothing was changed.")),), locale=locale)
                 return await self.run_command(await self.parse_request(request))
             except Exception as error:  # noqa: BLE001 - an error must end only this request
                 return await self._report_error(error, request, request.path)
@@ -106,18 +106,22 @@ class Engine(Generic[T]):
         """Take a parsed command through steps 2 to 5, keeping the caller's profile up to date. It never raises."""
         try:
             if not prepared.is_card_click:
-                await self.presence.before(prepared)
+                await self.profile_sync.sync_before_command(prepared)
             response = await self._run_steps(prepared)
-            if isinstance(response, Reply) and response.why and await self.presence.after_refusal(prepared):
+            if (
+                isinstance(response, Reply)
+                and response.error_code
+                and await self.profile_sync.sync_after_error(prepared)
+            ):
                 response = await self._run_steps(prepared)
         except Exception as error:  # noqa: BLE001 - an error must end only this request
             response = await self._report_error(error, prepared.request, prepared.signature.path)
-        outcome = "window" if isinstance(response, Form) else response.why or "done"
-        self.answered[prepared.signature.path, str(outcome)] += 1
+        outcome = "window" if isinstance(response, Form) else response.error_code or "done"
+        self.request_counts[prepared.signature.path, str(outcome)] += 1
         return response
 
     async def _run_steps(self, prepared: PreparedCommand[T]) -> Response:
-        result: Result | CommandError | FormRequired
+        result: ExecutionResult | CommandError | FormRequired
         try:
             if prompts.has_overview(prepared) and (overview := await self._show_overview(prepared)):
                 return overview
@@ -137,19 +141,19 @@ class Engine(Generic[T]):
         Raises:
             CommandError: The request names no command, or its draft has expired.
         """
-        check_letters(request)
+        require_valid_input(request)
         path = request.path
         if path in ENGINE_PATHS or request.draft:
             request = await drafts.restore_request(self.store, request, self._clock.now())
-        if request.source is not RequestSource.PRESS and not self.parser.languages.are_known(request):
-            await self._get_reader(request)  # This teaches the parser the caller's languages.
+        if request.source is not RequestSource.CLICK and not self.parser.languages.is_cached(request):
+            await self._get_locale(request)  # This teaches the parser the caller's languages.
         if len(request.line) < _LONG_LINE_LENGTH:
             prepared = self.parser.parse(request)
         else:
             prepared = await asyncio.to_thread(self.parser.parse, request)
-        if path == MORE and not prepared.signature.command.read_only:
-            raise drafts.too_old(path)
-        return replace(prepared, wants_form=True) if path == EDIT else prepared
+        if path == SHOW_MORE_PATH and not prepared.signature.command.read_only:
+            raise drafts.draft_expired_error(path)
+        return replace(prepared, wants_form=True) if path == EDIT_PATH else prepared
 
     async def resolve_entity(self, prepared: PreparedCommand[T]) -> PreparedCommand[T]:
         """Step 2: supply an omitted id, or list the candidates for it.
@@ -178,12 +182,12 @@ class Engine(Generic[T]):
             if prepared.candidates:
                 return prompts.ask_which_entity(make_context(), prepared)
             if prepared.needs_confirmation:
-                return prompts.ask_confirmation(make_context(), prepared, self.specs)
+                return prompts.ask_confirmation(make_context(), prepared, self.signatures)
             return prompts.ask_with_form(sync_membership(make_context), prepared)
 
-        return await self.store.write(ask, lane=str(prepared.request.channel.home))
+        return await self.store.write(ask, lane=str(prepared.request.channel.without_thread))
 
-    async def execute_command(self, prepared: PreparedCommand[T]) -> Result:
+    async def execute_command(self, prepared: PreparedCommand[T]) -> ExecutionResult:
         """Step 4: execute the command in one transaction.
 
         Raises:
@@ -192,57 +196,63 @@ class Engine(Generic[T]):
         """
         request, command = prepared.request, prepared.signature.command
 
-        def execute(tx: T) -> Result:
+        def execute(tx: T) -> ExecutionResult:
             return execute_once(tx, prepared, partial(self.make_context, tx, request, prepared.arguments))
 
         if command.read_only:
             return await self.store.read(execute, long=command.long_running)
-        result = await self.store.write(execute, lane=str(request.channel.home), long=command.long_running)
+        result = await self.store.write(
+            execute, lane=str(request.channel.without_thread), long=command.long_running
+        )
         if "language" in prepared.signature.by_name:
-            self.parser.languages.forget()
+            self.parser.languages.clear()
         return result
 
     async def build_reply(
-        self, prepared: PreparedCommand[T], result: Result | CommandError | FormRequired
+        self, prepared: PreparedCommand[T], result: ExecutionResult | CommandError | FormRequired
     ) -> Response:
         """Step 5: turn the result of the other steps into the response."""
         request = prepared.request
         if isinstance(result, CommandError):
-            return await self._explain_refusal(prepared, result)
+            return await self._explain_error(prepared, result)
         if isinstance(result, FormRequired):
             own_arguments = prepared.arguments if result.path == prepared.signature.path else {}
             form_request = replace(
-                request, line="", path=result.path, given={**own_arguments, **result.given}
+                request, line="", path=result.path, arguments={**own_arguments, **result.arguments}
             )
             return await self._open_form(form_request, result.errors)
         reply, messages = result
-        if reply.opens:  # The caller has just joined, and continues what they had begun.
-            resumed = await self.parse_request(replace(request, path=EDIT, given={"draft": reply.opens}))
+        if reply.draft_to_open:  # The caller has just joined, and continues what they had begun.
+            resumed = await self.parse_request(
+                replace(request, path=EDIT_PATH, arguments={"draft": reply.draft_to_open})
+            )
             return await self._run_steps(resumed)
         if not messages or not isinstance(request.actor, AccountRef):
             return reply
-        if request.known.auth <= AuthLevel.WRITE_TOKEN:
+        if request.platform_info.auth <= AuthLevel.WRITE_TOKEN:
             now = self._clock.now()
-            reply = await delivery_status.with_posts(
+            reply = await delivery_status.attach_queued_messages(
                 reply, messages, request.actor, self.store, self.registry, now
             )
-        return await delivery_status.with_delivery(reply, messages, self.store, self._clock, self.patience)
+        return await delivery_status.add_delivery_status(
+            reply, messages, self.store, self._clock, self.delivery_wait
+        )
 
     # Forms and overviews
 
-    async def form(self, request: Request, *, keep: bool = True) -> Response:
+    async def open_form(self, request: Request, *, save_draft: bool = True) -> Response:
         """Open a command's form without executing it. It never raises.
 
         Args:
             request: The command, and the arguments to fill in.
             save_draft: Whether to save a draft. Without one, all arguments must come back with the form.
         """
-        async with self.user_queue.of(request.actor):
+        async with self.user_queue.acquire(request.actor):
             try:
-                check_letters(request)
+                require_valid_input(request)
             except CommandError as error:
                 return await self._report_error(error, request, request.path)
-            return await self._open_form(request, save_draft=keep)
+            return await self._open_form(request, save_draft=save_draft)
 
     async def _open_form(
         self, request: Request, errors: tuple[FieldError, ...] = (), *, save_draft: bool = True
@@ -265,20 +275,21 @@ class Engine(Generic[T]):
 
     # Errors
 
-    async def _explain_refusal(self, prepared: PreparedCommand[T], refusal: CommandError) -> Response:
+    async def _explain_error(self, prepared: PreparedCommand[T], error: CommandError) -> Response:
         """Explain an error, and offer a way forward: to join, to supply what is missing, or to edit the input."""
         request, arguments = prepared.request, prepared.arguments
-        if isinstance(refusal, MembershipRequiredError):
+        if isinstance(error, MembershipRequiredError):
             return await self.store.write(
-                lambda tx: auto_join.offer(self.make_context(tx, request, arguments), prepared, refusal)
+                lambda tx: auto_join.offer_to_join(self.make_context(tx, request, arguments), prepared, error)
             )
-        reply = error_replies.refusal_reply(refusal, await self._get_reader(request))
+        reply = error_replies.render_command_error(error, await self._get_locale(request))
         try:
-            if request.source is RequestSource.PRESS and only_lacks_values(
-                prepared.signature, arguments, refusal
+            if request.source is RequestSource.CLICK and has_only_missing_values(
+                prepared.signature, arguments, error
             ):
                 return (
-                    await self.prompt_user(replace(prepared, errors=refusal.faults, wants_form=True)) or reply
+                    await self.prompt_user(replace(prepared, errors=error.field_errors, wants_form=True))
+                    or reply
                 )
             if prompts.can_be_corrected(reply, prepared):
                 fresh = replace(request, draft="")
@@ -292,50 +303,57 @@ class Engine(Generic[T]):
     async def _report_error(self, error: Exception, request: Request, path: str) -> Reply:
         """Turn an exception into a reply. A bug is logged under a reference that the user can quote."""
         if isinstance(error, CommandError):
-            return error_replies.refusal_reply(error, await self._get_reader(request))
+            return error_replies.render_command_error(error, await self._get_locale(request))
         if isinstance(error, UnavailableError):
             log.error("store unavailable: %s", error, extra={"action": "store_unavailable"})
-            locale = UserLocale(find_language(request.known.locale) or "en")
+            locale = UserLocale(find_language(request.platform_info.locale) or "en")
             if isinstance(error, CommitUnknownError):
-                return error_replies.unsure_reply(locale, details_button(self.specs, request, path))
-            return error_replies.busy_reply(locale, error)
-        reference = error_replies.reference_of(self._make_key())
+                return error_replies.render_commit_unknown(
+                    locale, make_details_button(self.signatures, request, path)
+                )
+            return error_replies.render_unavailable(locale, error)
+        reference = error_replies.make_error_reference(self._make_key())
         log.error("fault in %s, reference %s", path, reference, exc_info=error, extra={"action": "fault"})
-        return error_replies.fault_reply(reference, await self._get_reader(request))
+        return error_replies.render_internal_error(reference, await self._get_locale(request))
 
     # Contexts
 
     def make_context(self, tx: T, request: Request, arguments: Mapping[str, str]) -> CommandContext[T]:
         """Make the context that handlers receive: the caller, the group, the time and the locale."""
         account = request.actor if isinstance(request.actor, AccountRef) else None
-        caller = tx.context(
-            account, request.channel, group_meant(request, arguments.get(GROUP, "")), request.id
+        caller = tx.load_context(
+            account,
+            request.channel,
+            parse_group_argument(request, arguments.get(GROUP_PARAM, "")),
+            request.id,
         )
-        person, group = caller.person or Person(None, request.known.name), caller.group
+        person, group = caller.person or Person(None, request.platform_info.name), caller.group
         # An audit entry must never be older than its predecessor, even if the clock was set back.
-        now = self._clock.now() if group is None else max(self._clock.now(), tx.last_at(group))
-        locale = resolve_locale(person, group, now, request.known)
-        if request.source is not RequestSource.PRESS:
-            self.parser.languages.note(request, locale.language, group.language if group else "en")
+        now = self._clock.now() if group is None else max(self._clock.now(), tx.get_last_entry_time(group))
+        locale = resolve_locale(person, group, now, request.platform_info)
+        if request.source is not RequestSource.CLICK:
+            self.parser.languages.store(request, locale.language, group.language if group else "en")
         return CommandContext(
             tx=tx,
             now=now,
             request=request,
-            person=person,
+            person_id=person,
             locale=locale,
             generate_key=self._make_key,
             generate_seed=self._make_seed,
             registry=self.registry,
             group_or_none=group,
-            membership_or_none=caller.seat.at(now) if caller.seat else None,
+            membership_or_none=caller.membership.as_of(now) if caller.membership else None,
             executor=self._executor,
         )
 
     def _make_prompt_context(self, tx: T, prepared: PreparedCommand[T]) -> CommandContext[T]:
         """Make a context whose request has the parsed arguments, because they determine what is offered."""
-        return self.make_context(tx, replace(prepared.request, given=prepared.arguments), prepared.arguments)
+        return self.make_context(
+            tx, replace(prepared.request, arguments=prepared.arguments), prepared.arguments
+        )
 
-    async def _get_reader(self, request: Request) -> UserLocale:
+    async def _get_locale(self, request: Request) -> UserLocale:
         """Return the caller's locale, or English if the database cannot be read."""
         try:
             return await self.store.read(lambda tx: self.make_context(tx, request, {}).locale)

@@ -12,7 +12,7 @@ from bot.models.interactions import CapabilityRegistry, Request, Response
 from bot.ports import R, Store, T
 
 
-class _TriedError(Exception):
+class _RollbackError(Exception):
     """The exception that forces a successful transaction to roll back, and carries its result."""
 
     def __init__(self, result: Any) -> None:
@@ -21,7 +21,7 @@ class _TriedError(Exception):
 
 
 @frozen
-class _Forgetful(Generic[T]):
+class _RollbackStore(Generic[T]):
     """A store that rolls back every write."""
 
     store: Store[T]
@@ -32,11 +32,11 @@ class _Forgetful(Generic[T]):
 
     async def write(self, work: Callable[[T], R], *, lane: str = "", long: bool = False) -> R:
         def run_and_abort(tx: T) -> NoReturn:
-            raise _TriedError(work(tx))
+            raise _RollbackError(work(tx))
 
         try:  # With `long=True` the work has its own transaction, so other commands are not rolled back.
             await self.store.write(run_and_abort, lane=lane, long=True)
-        except _TriedError as rollback:
+        except _RollbackError as rollback:
             result: R = rollback.result
             return result
         raise AssertionError("the dry run was not rolled back")
@@ -45,8 +45,8 @@ class _Forgetful(Generic[T]):
         return await self.store.read(work, long=long)
 
 
-async def rehearse(engine: Engine[T], request: Request) -> Response:
+async def handle_dry_run(engine: Engine[T], request: Request) -> Response:
     """Return the response that `engine.handle` would give, without changing the database."""
     dry_engine = copy(engine)
-    dry_engine.store = _Forgetful(engine.store)
+    dry_engine.store = _RollbackStore(engine.store)
     return await dry_engine.handle(request)

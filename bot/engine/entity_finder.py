@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.engine.forms import allowed_suggestions, group_form
+from bot.engine.forms import list_allowed_suggestions, make_group_form
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.feature import Lookup, accept_all
@@ -15,7 +15,7 @@ from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.models.interactions import RequestSource, Suggestion
 from bot.parse.parser import PreparedCommand
-from bot.parse.values import convert
+from bot.parse.values import convert_arguments
 from bot.ports import T
 
 
@@ -27,9 +27,9 @@ def find_omitted_lookup(registry: Registry[T], prepared: PreparedCommand[T]) -> 
         or prepared.request.source not in (RequestSource.SLASH, RequestSource.LINE)
     ):
         return None
-    param_type = prepared.signature.by_name[prepared.missing[0]].kind
+    param_type = prepared.signature.by_name[prepared.missing[0]].type
     lookup = registry.entities[param_type.kind] if isinstance(param_type, EntityParam) else None
-    return lookup if lookup and lookup.letter else None
+    return lookup if lookup and lookup.id_prefix else None
 
 
 def infer_id(ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: Lookup[T]) -> PreparedCommand[T]:
@@ -39,7 +39,7 @@ def infer_id(ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: Looku
         CommandError: There is no such entity, or the caller may not use the command.
     """
     signature = prepared.signature
-    if group_form(ctx, signature):
+    if make_group_form(ctx, signature):
         return prepared  # The form asks for the group first.
     # In `action drop "Book the room"` the text may be meant as the action's name, and not as the reason.
     has_text = any(signature.by_name[name].needs_quotes for name in prepared.arguments)
@@ -54,7 +54,7 @@ def infer_id(ctx: CommandContext[T], prepared: PreparedCommand[T], lookup: Looku
     if not candidates:
         raise _make_nothing_to_do_error(ctx, prepared)
     arguments = {**prepared.arguments, prepared.missing[0]: candidates[0].value}
-    values, missing, _ = convert(signature, arguments)
+    values, missing, _ = convert_arguments(signature, arguments)
     return replace(
         prepared, arguments=arguments, values=values, missing=missing, is_exact=is_exact, has_inferred_id=True
     )
@@ -64,8 +64,8 @@ def _list_suitable(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Sequ
     """List the entities that the command applies to. Other arguments narrow them: only one poll offers "Rome"."""
     param = prepared.signature.by_name[prepared.missing[0]]
     for arguments in (prepared.arguments, {}):
-        attempt = replace(ctx, request=replace(ctx.request, given=arguments))
-        if candidates := allowed_suggestions(attempt, prepared.signature, param, ""):
+        attempt = replace(ctx, request=replace(ctx.request, arguments=arguments))
+        if candidates := list_allowed_suggestions(attempt, prepared.signature, param, ""):
             return candidates
     return ()
 

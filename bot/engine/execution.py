@@ -8,24 +8,24 @@ from typing import Final
 
 from bot.addresses import AccountRef
 from bot.blocks import Button, Paragraph
-from bot.engine.forms import only_lacks_values
+from bot.engine.forms import has_only_missing_values
 from bot.errors import CommandError, ErrorCode, NothingChanged
 from bot.framework import drafts
-from bot.framework.buttons import undone
+from bot.framework.buttons import mark_as_undone
 from bot.framework.commands import Command, Modal
 from bot.framework.context import CommandContext
-from bot.framework.error_replies import all_faults, refusal_reply
+from bot.framework.error_replies import render_command_error, summarize_field_errors
 from bot.framework.events import FirstCommandUsed
 from bot.framework.joining import is_first_action
-from bot.framework.member_events import PersonSeen
+from bot.framework.member_events import MemberStatusReported
 from bot.framework.permissions import require_permission
 from bot.i18n import Text
-from bot.models.interactions import UNKNOWN_READER, Reply, Request, RequestSource
+from bot.models.interactions import UNSET_LOCALE, Reply, Request, RequestSource
 from bot.models.members import RoleSyncMode
 from bot.parse.parser import PreparedCommand, prepare_command
-from bot.parse.resolver import resolve
+from bot.parse.resolver import resolve_arguments
 from bot.ports import Draft, QueuedMessage, T
-from bot.rendering.formatter import sanitize
+from bot.rendering.formatter import sanitize_text
 from bot.rendering.reply_json import deserialize_reply
 
 _DEFAULT_TITLE: Final = Text("Convenor")
@@ -45,25 +45,25 @@ def execute_once(
     Raises:
         CommandError: As `execute_prepared` does.
     """
-    command, first_message = prepared.signature.command, len(tx.posts)
+    command, first_message = prepared.signature.command, len(tx.queued_messages)
     ctx = make_context() if command.read_only else sync_membership(make_context)
-    if not command.read_only and (stored := tx.recall(prepared.request.id)) is not None:
-        reply = deserialize_reply(stored) if stored else Reply.of(Text("This was done already."))
-        return replace(reply, reader=ctx.locale), ()
+    if not command.read_only and (stored := tx.find_stored_reply(prepared.request.id)) is not None:
+        reply = deserialize_reply(stored) if stored else Reply.from_text(Text("This was done already."))
+        return replace(reply, locale=ctx.locale), ()
     greetings = []
     if is_first_action(ctx, command) and not _is_anonymous(ctx, prepared):
         greetings = ctx.emit(FirstCommandUsed(command.path))
         ctx = make_context()
-    reply = execute(ctx, prepared)
-    messages = tx.posts[first_message:]
+    reply = execute_prepared(ctx, prepared)
+    messages = tx.queued_messages[first_message:]
     if greetings:
         reply = replace(reply, blocks=(*map(Paragraph, greetings), *reply.blocks))
-    if tx.wrote:
-        drafts.remember(ctx, reply)
+    if tx.has_written:
+        drafts.record_reply(ctx, reply)
     return _add_context(ctx, command, reply), messages
 
 
-def execute(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
+def execute_prepared(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     """Check permissions, resolve the arguments and call the handler, for every command of the batch.
 
     Raises:
@@ -73,10 +73,10 @@ def execute(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     try:
         reply, is_undone = prepared.handler.execute(ctx, _make_command(ctx, prepared)), ctx.is_undo
     except NothingChanged as unchanged:
-        reply, is_undone = Reply(tuple(map(Paragraph, unchanged.words))), False
+        reply, is_undone = Reply(tuple(map(Paragraph, unchanged.lines))), False
     for other in prepared.batch:
-        reply = replace(reply, blocks=(*reply.blocks, *execute(ctx, other).blocks))
-    return undone(reply) if is_undone else reply
+        reply = replace(reply, blocks=(*reply.blocks, *execute_prepared(ctx, other).blocks))
+    return mark_as_undone(reply) if is_undone else reply
 
 
 class CommandExecutor:
@@ -85,47 +85,53 @@ class CommandExecutor:
     def invoke_button(self, ctx: CommandContext[T], button: Button) -> Reply:
         """Execute a button's command within the current transaction."""
         request = replace(
-            ctx.request, source=RequestSource.PRESS, line="", path=button.path, given=dict(button.values)
+            ctx.request, source=RequestSource.CLICK, line="", path=button.path, arguments=dict(button.values)
         )
-        prepared = prepare_command(request, ctx.registry.commands[button.path], request.given)
-        return execute(replace(ctx, request=request), prepared)
+        prepared = prepare_command(request, ctx.registry.commands[button.path], request.arguments)
+        return execute_prepared(replace(ctx, request=request), prepared)
 
     def resume_draft(self, ctx: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:
         """Execute the command in a draft for the caller, who has just become a member."""
-        request = drafts.reopened(request, draft, key)
-        prepared = prepare_command(request, ctx.registry.commands[draft.path], request.given)
-        signature, arguments, open_form = prepared.signature, prepared.arguments, Reply((), opens=key)
-        caller = ctx.tx.context(ctx.account, request.channel, ctx.group.id)
-        member_ctx = replace(ctx.within(caller), request=request, person=caller.person or ctx.person)
+        request = drafts.reopen_draft(request, draft, key)
+        prepared = prepare_command(request, ctx.registry.commands[draft.path], request.arguments)
+        signature, arguments, open_form = prepared.signature, prepared.arguments, Reply((), draft_to_open=key)
+        caller = ctx.tx.load_context(ctx.account, request.channel, ctx.group.id)
+        member_ctx = replace(ctx.for_group(caller), request=request, person_id=caller.person or ctx.person_id)
         try:
             require_permission(member_ctx, signature, arguments)
-            return open_form if prepared.missing or prepared.needs_form else execute(member_ctx, prepared)
+            return (
+                open_form
+                if prepared.missing or prepared.needs_form
+                else execute_prepared(member_ctx, prepared)
+            )
         except CommandError as error:
             return (
                 open_form
-                if only_lacks_values(signature, arguments, error)
-                else refusal_reply(error, ctx.locale)
+                if has_only_missing_values(signature, arguments, error)
+                else render_command_error(error, ctx.locale)
             )
 
 
 def _make_command(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Command:
-    values, unresolved, code = resolve(ctx, prepared.signature, prepared.values)
+    values, unresolved, code = resolve_arguments(ctx, prepared.signature, prepared.values)
     if not (prepared.errors or unresolved):
         return prepared.signature.command(**values)
     # Check the entity first, so that nobody is asked which day they mean and is refused afterwards.
     param = prepared.signature.entity_param
     guard = prepared.handler.guards.get(param.name) if param else None
-    if param and guard and values.get(param.name) and any(error.answers for error in unresolved):
+    if param and guard and values.get(param.name) and any(error.suggestions for error in unresolved):
         guard(ctx, values[param.name])
     errors = (*prepared.errors, *unresolved)
-    raise CommandError(all_faults(errors), ErrorCode.MALFORMED if prepared.errors else code, errors)
+    raise CommandError(
+        summarize_field_errors(errors), ErrorCode.MALFORMED if prepared.errors else code, errors
+    )
 
 
 def _is_anonymous(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> bool:
-    if prepared.handler.is_nameless is None or ctx.membership_or_none is None:
+    if prepared.handler.is_anonymous is None or ctx.membership_or_none is None:
         return False
     require_permission(ctx, prepared.signature, prepared.arguments)
-    return prepared.handler.is_nameless(ctx, _make_command(ctx, prepared))
+    return prepared.handler.is_anonymous(ctx, _make_command(ctx, prepared))
 
 
 def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -> Reply:
@@ -134,23 +140,23 @@ def _add_context(ctx: CommandContext[T], command: type[Command], reply: Reply) -
     if command.read_only:
         group = ctx.group_or_none
         if not ctx.is_public:  # Public pages have no buttons that change a group.
-            blocks = ctx.registry.offered(ctx.tx, blocks, group)
+            blocks = ctx.registry.filter_buttons(ctx.tx, blocks, group)
     return Reply(  # `replace` would take three times as long, on every vote.
         blocks=blocks,
-        why=reply.why,
-        faults=reply.faults,
-        reader=ctx.locale if reply.reader is UNKNOWN_READER else reply.reader,
-        instead=reply.instead,
-        window=reply.window or (_DEFAULT_TITLE if command.find_entry_point(Modal) else None),
-        group=sanitize(group.name) if group else "",
-        address=group.address if group else "",
-        terms=group.terms if group else "",
-        zone=group.zone if group else "UTC",
-        entry=reply.entry,
-        file=reply.file,
-        brief=reply.brief,
-        is_farewell=reply.is_farewell,
-        opens=reply.opens,
+        error_code=reply.error_code,
+        field_errors=reply.field_errors,
+        locale=ctx.locale if reply.locale is UNSET_LOCALE else reply.locale,
+        stored_blocks=reply.stored_blocks,
+        modal_title=reply.modal_title or (_DEFAULT_TITLE if command.find_entry_point(Modal) else None),
+        group_name=sanitize_text(group.name) if group else "",
+        group_slug=group.slug if group else "",
+        group_terms=group.terms if group else "",
+        group_timezone=group.timezone if group else "UTC",
+        list_item=reply.list_item,
+        attachment=reply.attachment,
+        summary_line=reply.summary_line,
+        is_user_erased=reply.is_user_erased,
+        draft_to_open=reply.draft_to_open,
     )
 
 
@@ -162,27 +168,38 @@ def sync_membership(make_context: ContextFactory[T]) -> CommandContext[T]:
     ctx = make_context()
     if not may_change_membership(ctx):
         return ctx
-    ctx.emit(PersonSeen())
+    ctx.emit(MemberStatusReported())
     return make_context()
 
 
 def may_change_membership(ctx: CommandContext[T]) -> bool:
     """Return whether the platform's report may give the caller a membership or end it. It rarely does."""
-    group, membership, status = ctx.group_or_none, ctx.membership_or_none, ctx.request.known.sighting
+    group, membership, status = (
+        ctx.group_or_none,
+        ctx.membership_or_none,
+        ctx.request.platform_info.member_status,
+    )
     if group is None or not isinstance(ctx.request.actor, AccountRef):
         return False
-    if group.follows is RoleSyncMode.NOTHING:
+    if group.role_sync_mode is RoleSyncMode.OFF:
         return has_status_changed(ctx)
     if membership is None or status is None:
         return membership is None
-    return group.follows is RoleSyncMode.PARTS or status.has(membership.held_by) is not True
+    return (
+        group.role_sync_mode is RoleSyncMode.ALL_ROLES
+        or status.has_role(membership.platform_role_id) is not True
+    )
 
 
 def has_status_changed(ctx: CommandContext[T]) -> bool:
     """Return whether the caller has returned to the workspace, or has lost the role that made them a member."""
-    status, membership = ctx.request.known.sighting, ctx.membership_or_none
+    status, membership = ctx.request.platform_info.member_status, ctx.membership_or_none
     if status is None:
         return False
-    if ctx.person.gone:
-        return status.here is True
-    return membership is not None and bool(membership.held_by) and status.has(membership.held_by) is False
+    if ctx.person_id.is_deactivated:
+        return status.is_present is True
+    return (
+        membership is not None
+        and bool(membership.platform_role_id)
+        and status.has_role(membership.platform_role_id) is False
+    )

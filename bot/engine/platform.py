@@ -11,7 +11,7 @@ from bot.frozen import frozen
 from bot.ports import CheckResult, Clock, Gateway, T, Vault
 
 
-class SettingsError(Exception):
+class PlatformSettingsError(Exception):
     """The error for settings with which a platform cannot run. Its message tells the operator what to change."""
 
 
@@ -24,9 +24,9 @@ class HttpRequest:
     query: Mapping[str, str]
     headers: Mapping[str, str]
     body: bytes
-    address: str = ""
+    client_address: str = ""
     """The client's IP address, or "" if it is unknown."""
-    next_begins: Callable[[], None] = lambda: None
+    release_queue: Callable[[], None] = lambda: None
     """Lets the next request from the same network start before this one is answered.
 
     Such requests are otherwise handled one at a time. Call this once the sender is authenticated, or before
@@ -40,9 +40,9 @@ class HttpResponse:
 
     status: int
     body: bytes = b""
-    kind: str = "text/plain; charset=utf-8"
+    content_type: str = "text/plain; charset=utf-8"
     headers: Mapping[str, str] | None = None
-    parts: AsyncIterator[bytes] | None = None
+    stream: AsyncIterator[bytes] | None = None
     """Chunks that are streamed instead of `body`."""
 
 
@@ -56,12 +56,12 @@ class Services(Generic[T]):
     engine: Engine[T]
     vault: Vault
     clock: Clock
-    serve: Callable[[str, str, HttpHandler], None]
+    add_route: Callable[[str, str, HttpHandler], None]
     """`(method, path, handler)`: registers a handler with the HTTP server.
 
     It raises `PlatformSettingsError` if the server could not start.
     """
-    report: Callable[[str, Callable[[], Awaitable[str]]], None] = lambda name, check: None
+    add_readiness_check: Callable[[str, Callable[[], Awaitable[str]]], None] = lambda name, check: None
     """`(name, check)`: registers a check for `/readyz`. The check returns a description of the problem, or ""."""
 
 
@@ -79,7 +79,7 @@ class Platform(Protocol[T]):
     def gateway(self) -> Gateway:
         """The gateway that sends the platform's outbox messages."""
 
-    async def check(self, homes: Sequence[ChannelRef]) -> Sequence[CheckResult]:
+    async def check(self, channels: Sequence[ChannelRef]) -> Sequence[CheckResult]:
         """Check the settings, and that the bot can post in the groups' channels, for `convenor check`.
 
         It never raises: problems are returned as results.

@@ -13,18 +13,18 @@ from bot.addresses import AccountRef
 from bot.engine.execution import has_status_changed, may_change_membership
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
-from bot.framework.member_events import PersonSeen, ProfileSeen
-from bot.framework.signature import GROUP
+from bot.framework.member_events import MemberStatusReported, ProfileReported
+from bot.framework.signature import GROUP_PARAM
 from bot.models.interactions import Request, RequestSource
-from bot.models.members import has_changed
+from bot.models.members import has_profile_changed
 from bot.parse.parser import PreparedCommand
 from bot.ports import Store, T, UnavailableError
 
 
-class Asks(Protocol):
+class MemberVerifier(Protocol):
     """A source of one account's current status on a platform, implemented by `MemberSync`."""
 
-    async def look_for(self, account: AccountRef, seen_in: str | None) -> bool:
+    async def verify_account(self, account: AccountRef, skip_workspace: str | None) -> bool:
         """Ask the platform about an account's memberships, and store any change.
 
         Args:
@@ -40,64 +40,73 @@ class ProfileSync(Generic[T]):
     """The step around each command that updates the caller's profile and membership status."""
 
     def __init__(
-        self, store: Store[T], ctx: Callable[[T, Request, Mapping[str, str]], CommandContext[T]]
+        self, store: Store[T], make_context: Callable[[T, Request, Mapping[str, str]], CommandContext[T]]
     ) -> None:
         self._store = store
-        self._call = ctx
-        self.lookouts: dict[str, Asks] = {}
+        self._make_context = make_context
+        self.verifiers: dict[str, MemberVerifier] = {}
         """The verifier of each connected platform, by platform name."""
 
-    async def before(self, ready: PreparedCommand[T]) -> None:
+    async def sync_before_command(self, prepared: PreparedCommand[T]) -> None:
         """Verify the caller's status, and store any change before their command runs.
 
         Clicks on a card skip this for speed, and use `bot.engine.execution.sync_membership` in their own
         transaction.
         """
-        if isinstance(account := ready.request.actor, AccountRef):
-            await self._ask(account, ready)
-            await self._keep(account, ready, acts=False)
+        if isinstance(account := prepared.request.actor, AccountRef):
+            await self._verify_caller(account, prepared)
+            await self._store_changes(account, prepared, may_join=False)
 
-    async def after_refusal(self, ready: PreparedCommand[T]) -> bool:
+    async def sync_after_error(self, prepared: PreparedCommand[T]) -> bool:
         """Store the caller's status again after a refused command has rolled it back.
 
         Returns:
             Whether the platform has only now been asked about the caller, so that the command should be retried.
         """
-        if not isinstance(account := ready.request.actor, AccountRef) or ready.signature.command.read_only:
+        if (
+            not isinstance(account := prepared.request.actor, AccountRef)
+            or prepared.signature.command.read_only
+        ):
             return False
-        await self._keep(account, ready, acts=True)
-        return ready.is_card_click and await self._ask(account, ready)
+        await self._store_changes(account, prepared, may_join=True)
+        return prepared.is_card_click and await self._verify_caller(account, prepared)
 
-    async def _ask(self, account: AccountRef, ready: PreparedCommand[T]) -> bool:
+    async def _verify_caller(self, account: AccountRef, prepared: PreparedCommand[T]) -> bool:
         """Ask the platform if needed. A request reports on its own workspace, but its group may be in another."""
-        verifier, request = self.lookouts.get(account.platform), ready.request
+        verifier, request = self.verifiers.get(account.platform), prepared.request
         if verifier is None:
             return False
-        if request.known.sighting is None:
-            return await verifier.look_for(account, None)
-        may_be_elsewhere = not ready.is_card_click and (
-            request.source is RequestSource.PRESS or GROUP in ready.arguments
+        if request.platform_info.member_status is None:
+            return await verifier.verify_account(account, None)
+        may_be_elsewhere = not prepared.is_card_click and (
+            request.source is RequestSource.CLICK or GROUP_PARAM in prepared.arguments
         )
-        return may_be_elsewhere and await verifier.look_for(account, request.channel.space)
+        return may_be_elsewhere and await verifier.verify_account(account, request.channel.workspace)
 
-    async def _keep(self, account: AccountRef, ready: PreparedCommand[T], *, acts: bool) -> None:
+    async def _store_changes(
+        self, account: AccountRef, prepared: PreparedCommand[T], *, may_join: bool
+    ) -> None:
         """Store changes in their own transaction. A platform role confers membership only if `may_join` is set."""
-        request, info = ready.request, ready.request.known
-        if info.sighting is None and not (info.locale or info.zone):
+        request, info = prepared.request, prepared.request.platform_info
+        if info.member_status is None and not (info.locale or info.timezone):
             return
 
         def detect_changes(tx: T) -> tuple[CommandContext[T], bool, bool]:
-            ctx = self._call(tx, request, ready.arguments)
-            has_new_status = may_change_membership(ctx) if acts else has_status_changed(ctx)
-            return ctx, has_new_status, ctx.person.id is not None and has_changed(account, ctx.person, info)
+            ctx = self._make_context(tx, request, prepared.arguments)
+            has_new_status = may_change_membership(ctx) if may_join else has_status_changed(ctx)
+            return (
+                ctx,
+                has_new_status,
+                ctx.person_id.id is not None and has_profile_changed(account, ctx.person_id, info),
+            )
 
         def write(tx: T) -> None:
             ctx, has_new_status, has_new_profile = detect_changes(tx)
             if has_new_status:
-                ctx.emit(PersonSeen())
+                ctx.emit(MemberStatusReported())
             if has_new_profile:
-                ctx.emit(ProfileSeen(account))
+                ctx.emit(ProfileReported(account))
 
         with suppress(UnavailableError, CommandError):  # The reply to the command reports the problem.
             if await self._store.read(lambda tx: any(detect_changes(tx)[1:])):
-                await self._store.write(write, lane=str(request.channel.home))
+                await self._store.write(write, lane=str(request.channel.without_thread))

@@ -10,52 +10,61 @@ from dataclasses import replace
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow, Paragraph
-from bot.engine.forms import form_of, group_form
+from bot.engine.forms import generate_form, make_group_form
 from bot.errors import ErrorCode
 from bot.framework import drafts
-from bot.framework.buttons import EDIT, YES, Values, confirmation, details_button, which_one
+from bot.framework.buttons import (
+    CONTINUE_PATH,
+    EDIT_PATH,
+    ButtonValues,
+    make_details_button,
+    render_confirmation,
+    render_entity_menu,
+)
 from bot.framework.context import CommandContext
 from bot.framework.params import EntityParam
 from bot.framework.payloads import KEY_MARK
 from bot.framework.permissions import require_permission
-from bot.framework.signature import GROUP, INEXACT, SURE, UNBOUND, CommandSignature
+from bot.framework.signature import GROUP_PARAM, INEXACT_FLAG, SURE_PARAM, UNBOUND_WORDS, CommandSignature
 from bot.i18n import Code, Text
 from bot.models.arguments import format_line
 from bot.models.interactions import Form, Reply, RequestSource, Response
 from bot.parse.parser import PreparedCommand
-from bot.parse.resolver import check_typed
+from bot.parse.resolver import validate_arguments
 from bot.parse.usage import add_unbound_words, render_usage
 from bot.ports import T
 
 
 def has_overview(prepared: PreparedCommand[T]) -> bool:
     """Return whether the command was sent without arguments, and may show an overview instead of its form."""
-    is_bare = bool(prepared.missing) and not (prepared.errors or prepared.arguments.keys() - {GROUP})
+    is_bare = bool(prepared.missing) and not (prepared.errors or prepared.arguments.keys() - {GROUP_PARAM})
     return (
-        is_bare and prepared.handler.alone is not None and prepared.request.source is not RequestSource.FORM
+        is_bare
+        and prepared.handler.overview is not None
+        and prepared.request.source is not RequestSource.FORM
     )
 
 
 def show_overview(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply | None:
     """Return the overview, such as the open polls for `/vote`, or None if there is nothing to show. It only reads."""
-    assert prepared.handler.alone is not None
+    assert prepared.handler.overview is not None
     if ctx.group_or_none is not None and ctx.membership_or_none is None:
         require_permission(ctx, prepared.signature, prepared.arguments)
-    reply = prepared.handler.alone(ctx)
+    reply = prepared.handler.overview(ctx)
     if reply is None:
         return None
     return replace(
-        reply, blocks=ctx.registry.offered(ctx.tx, reply.blocks, ctx.group_or_none), reader=ctx.locale
+        reply, blocks=ctx.registry.filter_buttons(ctx.tx, reply.blocks, ctx.group_or_none), locale=ctx.locale
     )
 
 
 def ask_which_entity(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Reply:
     """Offer a menu of the entities that an omitted id may mean."""
     param = prepared.signature.by_name[prepared.missing[0]]
-    assert isinstance(param.kind, EntityParam)
-    question = ctx.registry.entities[param.kind.kind].which
-    reply = which_one(question, param.name, prepared.candidates, _save_draft(ctx, prepared))
-    return replace(reply, reader=ctx.locale)
+    assert isinstance(param.type, EntityParam)
+    question = ctx.registry.entities[param.type.kind].choice_prompt
+    reply = render_entity_menu(question, param.name, prepared.candidates, _save_draft(ctx, prepared))
+    return replace(reply, locale=ctx.locale)
 
 
 def ask_confirmation(
@@ -69,22 +78,23 @@ def ask_confirmation(
     """
     signature, handler = prepared.signature, prepared.handler
     require_permission(ctx, signature, prepared.arguments)
-    if handler.possible is not None:
-        handler.possible(ctx)
-    resolved = check_typed(ctx, signature, prepared.values)
-    if not all(handler.takes(ctx, name, value) for name, value in resolved.items()):
-        if prepared.request.source is RequestSource.PRESS:
-            details = ctx.invoke_button(details_button(signatures, prepared.request, signature.path))
+    if handler.precondition is not None:
+        handler.precondition(ctx)
+    resolved = validate_arguments(ctx, signature, prepared.values)
+    if not all(handler.is_applicable(ctx, name, value) for name, value in resolved.items()):
+        if prepared.request.source is RequestSource.CLICK:
+            details = ctx.invoke_button(make_details_button(signatures, prepared.request, signature.path))
             changed = Paragraph(Text("This has changed since. Here is the new state."))
-            return Reply((changed, *details.blocks), ErrorCode.CONFLICT, reader=ctx.locale)
+            return Reply((changed, *details.blocks), ErrorCode.CONFLICT, locale=ctx.locale)
         if not (prepared.batch or prepared.has_inferred_id):
             return None
-    arguments, ids = {**prepared.arguments, SURE: f"{KEY_MARK}yes"}, []
+    arguments, ids = {**prepared.arguments, SURE_PARAM: f"{KEY_MARK}yes"}, []
     if prepared.batch and (param := signature.entity_param):
         ids = [command.arguments[param.name] for command in (prepared, *prepared.batch)]
         arguments[param.name] = ", ".join(ids)
     return replace(
-        confirmation(signature.command, drafts.save_draft(ctx, signature, arguments), ids), reader=ctx.locale
+        render_confirmation(signature.command, drafts.save_draft(ctx, signature, arguments), ids),
+        locale=ctx.locale,
     )
 
 
@@ -94,72 +104,82 @@ def make_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Form:
     Raises:
         CommandError: The caller may not use the command, or an exact line has an invalid argument.
     """
-    if form := group_form(ctx, prepared.signature):
+    if form := make_group_form(ctx, prepared.signature):
         return form
     require_permission(ctx, prepared.signature, prepared.arguments)
-    if prepared.handler.possible is not None:
-        prepared.handler.possible(ctx)
+    if prepared.handler.precondition is not None:
+        prepared.handler.precondition(ctx)
     if prepared.request.line and prepared.is_exact:
-        check_typed(ctx, prepared.signature, prepared.values)
-    return form_of(ctx, prepared.signature, prepared.arguments, prepared.errors, "")
+        validate_arguments(ctx, prepared.signature, prepared.values)
+    return generate_form(ctx, prepared.signature, prepared.arguments, prepared.errors, "")
 
 
 def ask_with_form(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Response:
     """Open the filled-in form. Where there are no forms, an inexact but complete line is confirmed with a button."""
     form = make_form(ctx, prepared)
-    is_complete = not (prepared.missing or prepared.errors or any(field.fault for field in form.fields))
-    if is_complete and not (prepared.is_exact or ctx.request.known.has_forms):
+    is_complete = not (prepared.missing or prepared.errors or any(field.error for field in form.fields))
+    if is_complete and not (prepared.is_exact or ctx.request.platform_info.has_forms):
         return _ask_for_review(ctx, prepared, form)
-    return replace(form, draft=drafts.save_draft(ctx, prepared.signature, prepared.arguments, form.carries))
+    return replace(
+        form, draft=drafts.save_draft(ctx, prepared.signature, prepared.arguments, form.hidden_values)
+    )
 
 
 def _ask_for_review(ctx: CommandContext[T], prepared: PreparedCommand[T], form: Form) -> Reply:
     """Show the exact line that the button will execute."""
     signature, warning = prepared.signature, prepared.signature.command.confirm.question
     visible = {name: value for name, value in prepared.arguments.items() if not value.startswith(KEY_MARK)}
-    arguments = {**prepared.arguments, **dict(form.carries), **({SURE: f"{KEY_MARK}yes"} if warning else {})}
+    arguments = {
+        **prepared.arguments,
+        **dict(form.hidden_values),
+        **({SURE_PARAM: f"{KEY_MARK}yes"} if warning else {}),
+    }
     payload = _save_draft(ctx, replace(prepared, arguments=arguments, is_exact=True))
     question = Text("Is this what you mean? {line}", line=Code(format_line(signature.path, visible)))
     paragraphs = (Paragraph(text) for text in (question, warning) if text)
-    button = Button(Text("Confirm"), YES, payload)
-    return Reply((*paragraphs, ButtonRow((button,))), ErrorCode.INCOMPLETE, reader=ctx.locale)
+    button = Button(Text("Confirm"), CONTINUE_PATH, payload)
+    return Reply((*paragraphs, ButtonRow((button,))), ErrorCode.INCOMPLETE, locale=ctx.locale)
 
 
 def can_be_corrected(reply: Reply, prepared: PreparedCommand[T]) -> bool:
     """Return whether an error concerns arguments that a user typed."""
     is_typed = (
-        isinstance(prepared.request.actor, AccountRef) and prepared.request.source is not RequestSource.PRESS
+        isinstance(prepared.request.actor, AccountRef) and prepared.request.source is not RequestSource.CLICK
     )
     return (
         is_typed
-        and bool(reply.faults)
-        and bool(prepared.arguments or prepared.errors or reply.faults[0].answers)
+        and bool(reply.field_errors)
+        and bool(prepared.arguments or prepared.errors or reply.field_errors[0].suggestions)
     )
 
 
 def offer_corrections(ctx: CommandContext[T], reply: Reply, prepared: PreparedCommand[T]) -> Reply:
     """Add to an error a button for each value that may be meant, or **Edit**, and the usage if a line did not parse."""
-    signature, error = prepared.signature, reply.faults[0]
+    signature, error = prepared.signature, reply.field_errors[0]
     buttons: list[Button] = []
-    for label, value in error.answers if len(reply.faults) == 1 else ():
+    for label, value in error.suggestions if len(reply.field_errors) == 1 else ():
         arguments = {**prepared.arguments, error.field: value} if error.field else prepared.arguments
-        buttons.append(Button(label, YES, _save_draft(ctx, replace(prepared, arguments=arguments))))
-    has_fields = bool(signature.form_params or prepared.arguments.keys() - {GROUP}) or not prepared.unbound
-    if has_fields and (error.edits or not buttons):
+        buttons.append(Button(label, CONTINUE_PATH, _save_draft(ctx, replace(prepared, arguments=arguments))))
+    has_fields = (
+        bool(signature.form_params or prepared.arguments.keys() - {GROUP_PARAM}) or not prepared.unbound
+    )
+    if has_fields and (error.offers_edit or not buttons):
         arguments = dict(prepared.arguments)
         if prepared.unbound and not drafts.has_secrets(signature):  # Unbound words may be the secret.
             arguments = add_unbound_words(signature, arguments, prepared.unbound) | {
-                UNBOUND: prepared.unbound
+                UNBOUND_WORDS: prepared.unbound
             }
-        buttons.append(Button(Text("Edit"), EDIT, (("draft", drafts.save_draft(ctx, signature, arguments)),)))
+        buttons.append(
+            Button(Text("Edit"), EDIT_PATH, (("draft", drafts.save_draft(ctx, signature, arguments)),))
+        )
     blocks: list[Block] = [*reply.blocks]
     if prepared.request.line and prepared.errors:
         blocks.append(render_usage(signature))
     return replace(reply, blocks=(*blocks, ButtonRow(tuple(buttons))) if buttons else tuple(blocks))
 
 
-def _save_draft(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> Values:
+def _save_draft(ctx: CommandContext[T], prepared: PreparedCommand[T]) -> ButtonValues:
     """Save the arguments, and return the payload of a button that continues with them."""
-    arguments = prepared.arguments if prepared.is_exact else {**prepared.arguments, INEXACT: "yes"}
+    arguments = prepared.arguments if prepared.is_exact else {**prepared.arguments, INEXACT_FLAG: "yes"}
     key = drafts.save_draft(ctx, prepared.signature, arguments)
-    return (("draft", key), *drafts.secret_values(prepared.signature, arguments))
+    return (("draft", key), *drafts.list_secret_values(prepared.signature, arguments))

@@ -9,7 +9,7 @@ from typing import Self
 
 from bot.models.interactions import SystemActor
 
-Lines = dict[Hashable, deque[asyncio.Future[None]]]
+WaitQueues = dict[Hashable, deque[asyncio.Future[None]]]
 """The waiting requests, by key. A key is present while a request holds its slot, and that request is not listed."""
 
 
@@ -23,13 +23,13 @@ class PerUserQueue:
         always_pause: Whether to pause even if no request is waiting.
     """
 
-    def __init__(self, *, rests: bool = False) -> None:
-        self._queues: Lines = {}
-        self._always_pause = rests
+    def __init__(self, *, always_pause: bool = False) -> None:
+        self._queues: WaitQueues = {}
+        self._always_pause = always_pause
 
-    def of(self, who: Hashable) -> QueueSlot:
+    def acquire(self, key: Hashable) -> QueueSlot:
         """Return an async context manager that waits for the key's slot. A `SystemActor` never waits."""
-        return QueueSlot(self._queues, who, self._always_pause)
+        return QueueSlot(self._queues, key, self._always_pause)
 
 
 class QueueSlot:
@@ -37,8 +37,8 @@ class QueueSlot:
 
     __slots__ = ("_always_pause", "_key", "_queues", "_started_at")
 
-    def __init__(self, lines: Lines, who: Hashable, rests: bool) -> None:
-        self._queues, self._key, self._always_pause = lines, who, rests
+    def __init__(self, queues: WaitQueues, key: Hashable, always_pause: bool) -> None:
+        self._queues, self._key, self._always_pause = queues, key, always_pause
         self._started_at: float | None = None
 
     async def __aenter__(self) -> Self:
@@ -59,7 +59,7 @@ class QueueSlot:
         self._started_at = asyncio.get_running_loop().time()
         return self
 
-    async def __aexit__(self, *fault: object) -> None:
+    async def __aexit__(self, *exc_info: object) -> None:
         if self._started_at is None:
             return
         if self._always_pause or self._queues[self._key]:
@@ -68,7 +68,7 @@ class QueueSlot:
         else:
             self._wake_next()
 
-    def ends(self) -> None:
+    def release(self) -> None:
         """Let the next request start at once, before this one has finished."""
         if self._started_at is not None:
             self._started_at = None

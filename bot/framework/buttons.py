@@ -29,53 +29,53 @@ from bot.errors import CommandError, ErrorCode
 from bot.framework.commands import Command, Scope
 from bot.framework.params import EntityParam
 from bot.framework.payloads import PayloadTooLongError, encode_payload
-from bot.framework.signature import GROUP, UNDO, CommandSignature
+from bot.framework.signature import GROUP_PARAM, UNDO_FLAG, CommandSignature
 from bot.i18n import LazyText, Link, Text, TextArg, join_and
 from bot.models.interactions import Reply, Request, RequestSource, Suggestion
 
-Values = tuple[tuple[str, str], ...]
+ButtonValues = tuple[tuple[str, str], ...]
 """The arguments on a button, as `(name, value)` pairs."""
 # Paths that the engine handles itself. They name no command.
-YES: Final = "yes"
+CONTINUE_PATH: Final = "yes"
 """Continues with a draft, adding any value that was picked from a menu."""
-EDIT: Final = "edit"
+EDIT_PATH: Final = "edit"
 """Reopens a form with the values in a draft."""
-NO: Final = "no"
+CANCEL_PATH: Final = "no"
 """Declines a confirmation."""
-PICK: Final = "pick"
+COMMAND_MENU_PATH: Final = "pick"
 """Runs the command that was picked from a menu of commands (`make_command_menu`)."""
-INBOX: Final = "me"
+INBOX_PATH: Final = "me"
 """The command that shows the caller's pending items. Every platform supports it."""
-LINK: Final = "member link"
+LINK_ACCOUNT_PATH: Final = "member link"
 """The command that links two accounts with a code."""
-INVITATION: Final = "member invitation"
+INVITATION_PATH: Final = "member invitation"
 """The command that shows an invited person who invited them."""
-VOTE: Final = "poll vote"
+VOTE_PATH: Final = "poll vote"
 """The command that casts a ballot."""
-LETTER_TEXT: Final = "letter text"
+EMAIL_TEXT_PATH: Final = "letter text"
 """The command that renders a poll for an email, with instructions for replying."""
-LETTER_ANSWER: Final = "letter answer"
+EMAIL_REPLY_PATH: Final = "letter answer"
 """The command that processes a reply to an email."""
-LETTER_COMMENT: Final = "letter comment"
+EMAIL_COMMENT_PATH: Final = "letter comment"
 """The command that processes a reply on a mailing list."""
-LETTER_EXPOSED: Final = "letter exposed"
+EMAIL_EXPOSED_PATH: Final = "letter exposed"
 """The command that reports that a personal email has reached a mailing list."""
-START: Final = "group create"
+CREATE_GROUP_PATH: Final = "group create"
 """The command that creates a group."""
-SIGN_IN_LINK: Final = "sign-in link"
+SIGN_IN_LINK_KIND: Final = "sign-in link"
 """The kind of message that emails someone a link to their own inbox."""
-SIGN_OUT: Final = "account signout"
-CHANGE_EMAIL: Final = "account email"
-REVERT_EMAIL: Final = "account revert"
-PICKED: Final = "button"
+SIGN_OUT_PATH: Final = "account signout"
+CHANGE_EMAIL_PATH: Final = "account email"
+REVERT_EMAIL_PATH: Final = "account revert"
+COMMAND_MENU_PARAM: Final = "button"
 """The parameter of `COMMAND_MENU_PATH`. Its value is the payload of the picked button."""
 
 
-def map_slash_names(specs: Iterable[CommandSignature]) -> dict[str, CommandSignature]:
+def map_slash_names(signatures: Iterable[CommandSignature]) -> dict[str, CommandSignature]:
     """Index the commands that have their own slash command by its name: `vote` for `poll vote`."""
     return {
         signature.command.get_slash_name(): signature
-        for signature in specs
+        for signature in signatures
         if signature.command.get_slash_name()
     }
 
@@ -89,10 +89,10 @@ def make_command_menu(label: LazyText, buttons: Sequence[Button]) -> Select:
     options = tuple(
         SelectOption(button.label, encode_payload(button.path, button.values)) for button in buttons
     )
-    return Select(label, PICK, (), PICKED, options)
+    return Select(label, COMMAND_MENU_PATH, (), COMMAND_MENU_PARAM, options)
 
 
-def confirmation(command: type[Command], draft: str, things: Sequence[str] = ()) -> Reply:
+def render_confirmation(command: type[Command], draft_key: str, short_ids: Sequence[str] = ()) -> Reply:
     """Render the question that precedes a command whose effect is hard to undo.
 
     Args:
@@ -104,12 +104,13 @@ def confirmation(command: type[Command], draft: str, things: Sequence[str] = ())
     text = command.confirm.question or command.description
     label = command.form.submit or title
     cancel_label = command.confirm.cancel_label
-    if things:
-        text, label = Text("{title}: {things}?", title=title, things=join_and(*things)), title
+    if short_ids:
+        text, label = Text("{title}: {things}?", title=title, things=join_and(*short_ids)), title
         cancel_label = Text("Keep them")
-    confirm_button = Button(label, YES, (("draft", draft),), ButtonStyle.DANGER)
+    confirm_button = Button(label, CONTINUE_PATH, (("draft", draft_key),), ButtonStyle.DANGER)
     return Reply(
-        (Paragraph(text), ButtonRow((confirm_button, Button(cancel_label, NO)))), ErrorCode.INCOMPLETE
+        (Paragraph(text), ButtonRow((confirm_button, Button(cancel_label, CANCEL_PATH)))),
+        ErrorCode.INCOMPLETE,
     )
 
 
@@ -123,7 +124,7 @@ def make_inverse_buttons(path: str, *values: tuple[str, str]) -> tuple[Button, .
     Returns:
         The button, or an empty tuple if the values do not fit into a payload.
     """
-    button = Button(Text("Undo"), path, (*values, (UNDO, "yes")))
+    button = Button(Text("Undo"), path, (*values, (UNDO_FLAG, "yes")))
     try:
         encode_payload(button.path, button.values)
     except PayloadTooLongError:
@@ -131,12 +132,12 @@ def make_inverse_buttons(path: str, *values: tuple[str, str]) -> tuple[Button, .
     return (button,)
 
 
-def undo_expired_error(why: LazyText, *otherwise: Button) -> CommandError:
+def undo_expired_error(reason: LazyText, *alternatives: Button) -> CommandError:
     """Make the error for an **Undo** that is no longer possible, with buttons for any alternatives."""
-    return CommandError(Text("Too late to undo this. {why}", why=why), buttons=otherwise)
+    return CommandError(Text("Too late to undo this. {why}", why=reason), buttons=alternatives)
 
 
-def undone(reply: Reply) -> Reply:
+def mark_as_undone(reply: Reply) -> Reply:
     """Return a reply whose first line begins with "Undone", as the answer to an **Undo** button."""
     match reply.blocks:
         case (StatusLine() as original, *others):
@@ -148,7 +149,9 @@ def undone(reply: Reply) -> Reply:
     return replace(reply, blocks=(first, *others))
 
 
-def which_one(text: LazyText, param: str, things: Sequence[Suggestion], values: Values) -> Reply:
+def render_entity_menu(
+    question: LazyText, param: str, candidates: Sequence[Suggestion], values: ButtonValues
+) -> Reply:
     """Render a menu that asks which of several entities is meant.
 
     Args:
@@ -157,16 +160,16 @@ def which_one(text: LazyText, param: str, things: Sequence[Suggestion], values: 
         candidates: The entities to offer.
         values: The values that identify the draft with the other arguments.
     """
-    options = tuple(SelectOption(candidate.label, candidate.value) for candidate in things)
-    select = Select(Text("Choose one"), YES, values, param, options)
-    return Reply((Paragraph(text), select), ErrorCode.INCOMPLETE)
+    options = tuple(SelectOption(candidate.label, candidate.value) for candidate in candidates)
+    select = Select(Text("Choose one"), CONTINUE_PATH, values, param, options)
+    return Reply((Paragraph(question), select), ErrorCode.INCOMPLETE)
 
 
 # Web pages
 
 
-def search_page(
-    title: LazyText, path: str, words: str, entries: Sequence[ListItem], more: Button | None
+def render_search_page(
+    title: LazyText, path: str, query: str, items: Sequence[ListItem], next_page: Button | None
 ) -> tuple[Block, ...]:
     """Render a list as a web page with a search field.
 
@@ -178,15 +181,15 @@ def search_page(
         next_page: The button for the next page, or None on the last one.
     """
     empty_text = Text("There is nothing here yet.")
-    if words:
+    if query:
         empty_text = Text(
-            "Nothing about “{words}”. Search looks through titles, texts, reasons and ids.", words=words
+            "Nothing about “{words}”. Search looks through titles, texts, reasons and ids.", words=query
         )
     return (
         Heading(title),
-        search(path),
-        *(entries or (Paragraph(empty_text),)),
-        *((ButtonRow((more,)),) if more else ()),
+        render_search_field(path),
+        *(items or (Paragraph(empty_text),)),
+        *((ButtonRow((next_page,)),) if next_page else ()),
     )
 
 
@@ -196,12 +199,12 @@ def make_next_page_button(label: Text, path: str, group_id: int, page: int, **va
     return make_button(label, path, group_id, **non_empty, page=str(page + 1))
 
 
-def way_in(*, mails: bool) -> Text:
+def format_sign_in_label(*, can_send_email: bool) -> Text:
     """Return the label of the link from a public page to the sign-in page."""
-    return Text("I am a member: send me my link") if mails else Text("I am a member: I have a code")
+    return Text("I am a member: send me my link") if can_send_email else Text("I am a member: I have a code")
 
 
-def form(label: LazyText, address: str, path: str, **given: str) -> Link:
+def make_form_link(label: LazyText, group_address: str, path: str, **arguments: str) -> Link:
     """Make a link from a public page to the form of a command that anyone may use.
 
     Args:
@@ -211,11 +214,14 @@ def form(label: LazyText, address: str, path: str, **given: str) -> Link:
         **arguments: Values to fill in.
     """
     return Link(
-        label, MessageRef(ChannelRef.for_page(address), f"ask/{path.replace(' ', '.')}?{urlencode(given)}")
+        label,
+        MessageRef(
+            ChannelRef.for_page(group_address), f"ask/{path.replace(' ', '.')}?{urlencode(arguments)}"
+        ),
     )
 
 
-def page_link(label: TextArg, address: str, page: str = "") -> LazyText:
+def make_page_link(label: TextArg, address: str, page: str = "") -> LazyText:
     """Make a link to a web page.
 
     Args:
@@ -233,21 +239,21 @@ def make_members_button(group_id: int) -> Button:
     return Button(Text("Members"), "member list", (("group", str(group_id)),))
 
 
-def search(path: str) -> ButtonRow:
+def render_search_field(path: str) -> ButtonRow:
     """Render a search field for a list command. Web pages show a button's empty value as a text field."""
     return ButtonRow(
-        (Button(Text("Search"), path, (("search", ""),), about=Text("interpretation, budget, D-14")),)
+        (Button(Text("Search"), path, (("search", ""),), subject=Text("interpretation, budget, D-14")),)
     )
 
 
 # Closed groups
 
-CommandOf = Callable[[str], type[Command] | None]
+CommandFinder = Callable[[str], type[Command] | None]
 """A function that returns the command with a given path, or None."""
 
 
-def without_refused_buttons(
-    blocks: tuple[Block, ...], command_of: CommandOf, is_closed: Callable[[int], bool]
+def remove_closed_group_buttons(
+    blocks: tuple[Block, ...], find_command: CommandFinder, is_closed: Callable[[int], bool]
 ) -> tuple[Block, ...]:
     """Remove the buttons and menus that would change a closed group, because they would be refused.
 
@@ -257,19 +263,23 @@ def without_refused_buttons(
         is_closed: Returns whether the group with a given id is closed.
     """
     blocks = tuple(
-        replace(block, blocks=without_refused_buttons(block.blocks, command_of, is_closed))
+        replace(block, blocks=remove_closed_group_buttons(block.blocks, find_command, is_closed))
         if isinstance(block, Expandable)
         else block
         for block in blocks
     )
-    group_ids = {_changes(button, command_of) for block in blocks for button in _pressed(block)}
+    group_ids = {
+        _find_changed_group_id(button, find_command) for block in blocks for button in _list_buttons(block)
+    }
     closed_ids = {group_id for group_id in group_ids if group_id is not None and is_closed(group_id)}
     if not closed_ids:
         return blocks
     remaining: list[Block] = []
     for block in blocks:
-        buttons = _pressed(block)
-        usable = tuple(button for button in buttons if _changes(button, command_of) not in closed_ids)
+        buttons = _list_buttons(block)
+        usable = tuple(
+            button for button in buttons if _find_changed_group_id(button, find_command) not in closed_ids
+        )
         if isinstance(block, ButtonRow):
             block = ButtonRow(usable)
         if usable or not buttons:
@@ -277,28 +287,28 @@ def without_refused_buttons(
     return tuple(remaining)
 
 
-def _pressed(block: Block) -> tuple[Button, ...]:
+def _list_buttons(block: Block) -> tuple[Button, ...]:
     match block:
         case ButtonRow():
             return block.buttons
         case Select():
-            return (block.asking,)
+            return (block.form_button,)
         case Expandable():
             return (block.button,)
         case _:
             return ()
 
 
-def _changes(button: Button, command_of: CommandOf) -> int | None:
+def _find_changed_group_id(button: Button, find_command: CommandFinder) -> int | None:
     """Return the id of the group that a button would change, or None if it changes none."""
-    command = command_of(button.path)
+    command = find_command(button.path)
     if command is None or command.read_only or command.scope not in (Scope.GROUP, Scope.OWN):
         return None
     group_id = dict(button.values).get("group", "")
     return int(group_id) if group_id.isdecimal() else None
 
 
-def details_button(specs: Mapping[str, CommandSignature], request: Request, path: str) -> Button:
+def make_details_button(signatures: Mapping[str, CommandSignature], request: Request, path: str) -> Button:
     """Make a button that shows the entity that a clicked button was about, or else the inbox.
 
     Args:
@@ -306,10 +316,14 @@ def details_button(specs: Mapping[str, CommandSignature], request: Request, path
         request: The request whose arguments identify the entity.
         path: The path of the command that was requested.
     """
-    signature = specs.get(path)
+    signature = signatures.get(path)
     for param in signature.params if signature else ():
-        show_path = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
-        if show_path in specs and request.source is RequestSource.PRESS and request.given.get(param.name):
-            target = ((name, request.given.get(name, "")) for name in (GROUP, param.name))
+        show_path = f"{param.type.kind} show" if isinstance(param.type, EntityParam) else ""
+        if (
+            show_path in signatures
+            and request.source is RequestSource.CLICK
+            and request.arguments.get(param.name)
+        ):
+            target = ((name, request.arguments.get(name, "")) for name in (GROUP_PARAM, param.name))
             return Button(Text("Details"), show_path, tuple(target))
-    return Button(Text("Open inbox"), INBOX)
+    return Button(Text("Open inbox"), INBOX_PATH)

@@ -34,13 +34,13 @@ class Permission(Enum):
     MEMBER = "member"
     FACILITATOR = "facilitator"
     COORDINATOR = "coordinator"
-    PLACE = "place"
+    PLATFORM = "place"
     """Only an adapter that reports an event on its platform. Such commands are never listed and cannot be typed."""
 
     @property
-    def of_people(self) -> bool:
+    def is_for_users(self) -> bool:
         """Whether users can request such a command at all."""
-        return self is not Permission.PLACE
+        return self is not Permission.PLATFORM
 
 
 class Scope(Enum):
@@ -50,14 +50,14 @@ class Scope(Enum):
     """It needs a group: that of the channel, or the one named by the `group` argument."""
     OWN = "own"
     """Like `GROUP`, but in a private conversation it concerns all of the caller's groups."""
-    MAYBE = "maybe"
+    OPTIONAL = "maybe"
     """It uses the channel's group or the caller's only group, but also works without one."""
     NONE = "none"
     """It concerns no group."""
 
 
-A_YEAR = "2000"
-"""The `Page.address` that matches any year, quarter or month, such as 2027, 2027-q3 and 2027-07."""
+ANY_PERIOD = "2000"
+"""The `Page.url` that matches any year, quarter or month, such as 2027, 2027-q3 and 2027-07."""
 
 
 class Menu(Enum):
@@ -115,7 +115,7 @@ class Shortcut:
     name: Text
     """At most 24 characters (Slack)."""
     description: Text
-    message: str = ""
+    message_param: str = ""
     """For a shortcut on a message, the parameter that receives the message's text."""
 
 
@@ -160,7 +160,7 @@ class ConfirmWhen(Flag):
     """One line names several entities. Declare this for every command that ends its entity."""
 
 
-_KEEP_IT: Final = Text("Keep it")
+_DEFAULT_CANCEL_LABEL: Final = Text("Keep it")
 
 
 @frozen
@@ -169,7 +169,7 @@ class Confirm:
 
     question: Text | None = None
     """It may be omitted for `ConfirmWhen.BATCH` alone, which lists the entities instead."""
-    cancel_label: Text = _KEEP_IT
+    cancel_label: Text = _DEFAULT_CANCEL_LABEL
     """The label of the button that changes nothing."""
     when: ConfirmWhen = ConfirmWhen.IMPLICIT
 
@@ -223,14 +223,14 @@ class Command:
             raise TypeError(f"{cls.__name__} hides what each command has: {shadowed}")
 
     @classmethod
-    def list_entry_points(cls, kind: type[E]) -> list[E]:
+    def list_entry_points(cls, entry_type: type[E]) -> list[E]:
         """Return the entry points of one type, in declared order."""
-        return [entry for entry in cls.entry_points if isinstance(entry, kind)]
+        return [entry for entry in cls.entry_points if isinstance(entry, entry_type)]
 
     @classmethod
-    def find_entry_point(cls, kind: type[E]) -> E | None:
+    def find_entry_point(cls, entry_type: type[E]) -> E | None:
         """Return the first entry point of one type, or None if there is none."""
-        return next(iter(cls.list_entry_points(kind)), None)
+        return next(iter(cls.list_entry_points(entry_type)), None)
 
     @classmethod
     def get_slash_name(cls) -> str:

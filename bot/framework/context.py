@@ -12,7 +12,7 @@ from bot.blocks import Button
 from bot.errors import permission_denied
 from bot.framework.events import Event
 from bot.framework.payloads import is_undo
-from bot.framework.summaries import ALWAYS
+from bot.framework.summaries import BEGINNING_OF_TIME
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.auth import AuthLevel
@@ -48,7 +48,7 @@ class CommandContext(Generic[T]):
     now: datetime
     """The time of the command, in UTC. It is never earlier than the group's last audit entry."""
     request: Request
-    person: Person
+    person_id: Person
     """The caller. Their `id` is None if they are not in the database yet."""
     locale: UserLocale
     """The caller's language and time zone."""
@@ -95,7 +95,7 @@ class CommandContext(Generic[T]):
     @property
     def auth(self) -> AuthLevel:
         """How the caller was authenticated. An account that a coordinator issued never exceeds `DELEGATED`."""
-        level, account = self.request.known.auth, self.request.actor
+        level, account = self.request.platform_info.auth, self.request.actor
         if isinstance(account, AccountRef) and account.is_email and self.tx.is_delegated(account):
             return min(level, AuthLevel.DELEGATED)
         return level
@@ -105,20 +105,22 @@ class CommandContext(Generic[T]):
         """Whether the caller acts as a coordinator. Tokens and delegated sessions never do."""
         return (
             self.membership_or_none is not None
-            and self.membership_or_none.coordinates
+            and self.membership_or_none.is_coordinator
             and self.auth >= AuthLevel.LINK
         )
 
-    def within(self, there: CallerInfo) -> CommandContext[T]:
+    def for_group(self, caller: CallerInfo) -> CommandContext[T]:
         """Return a copy of this context for another of the caller's groups.
 
         Args:
             caller: The result of `Transaction.load_context` for that group.
         """
-        assert there.group is not None
-        now = max(self.now, self.tx.last_at(there.group))
-        locale = resolve_locale(self.person, there.group, now, self.request.known)
-        return replace(self, group_or_none=there.group, membership_or_none=there.seat, now=now, locale=locale)
+        assert caller.group is not None
+        now = max(self.now, self.tx.get_last_entry_time(caller.group))
+        locale = resolve_locale(self.person_id, caller.group, now, self.request.platform_info)
+        return replace(
+            self, group_or_none=caller.group, membership_or_none=caller.membership, now=now, locale=locale
+        )
 
     @property
     def is_typed(self) -> bool:
@@ -133,7 +135,7 @@ class CommandContext(Generic[T]):
     @property
     def is_planning(self) -> bool:
         """Whether inbox items are listed for the notification planner, which looks further ahead and back."""
-        return self.request.source is RequestSource.CLOCK
+        return self.request.source is RequestSource.SCHEDULER
 
     @property
     def is_public(self) -> bool:
@@ -141,7 +143,7 @@ class CommandContext(Generic[T]):
         return self.request.actor is SystemActor.PUBLIC or (self.is_page and self.membership_or_none is None)
 
     @property
-    def is_outside(self) -> bool:
+    def is_outsider(self) -> bool:
         """Whether the caller may see only what the group has published.
 
         This applies to non-members on the web, even when they take part there, and to non-members who
@@ -156,7 +158,7 @@ class CommandContext(Generic[T]):
             return self.is_public
         if self.is_page or self.tx.capabilities.get(channel).has_pages:
             return True
-        return group.public_from is not None and not self.tx.is_home(group.id, channel)
+        return group.public_from is not None and not self.tx.is_group_channel(group.id, channel)
 
     @property
     def is_undo(self) -> bool:
@@ -164,13 +166,13 @@ class CommandContext(Generic[T]):
         return is_undo(self.request)
 
     @property
-    def begins(self) -> datetime:
+    def visible_since(self) -> datetime:
         """The time before which entities are hidden from the caller.
 
         For an outsider this is when the group became public. For everyone else it is `BEGINNING_OF_TIME`.
         """
-        since = self.group.public_from if self.is_outside else None
-        return since or ALWAYS
+        since = self.group.public_from if self.is_outsider else None
+        return since or BEGINNING_OF_TIME
 
     def emit(self, event: Event) -> list[LazyText]:
         """Call every feature's listener for an event, in this transaction.

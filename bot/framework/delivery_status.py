@@ -12,22 +12,22 @@ from datetime import datetime, timedelta
 from math import ceil
 from typing import Final, TypeGuard
 
-from bot.addresses import AccountRef, ChannelRef, platform_name
+from bot.addresses import AccountRef, ChannelRef, format_platform_name
 from bot.blocks import Block, ButtonRow, Paragraph, StatusLine
-from bot.errors import HELD, DeliveryFailure, split_trouble
+from bot.errors import RECOVERABLE_FAILURES, DeliveryFailure, parse_failure_reason
 from bot.framework.messages import CARD_EDIT_INTERVAL, render_message
 from bot.framework.registry import Registry
-from bot.framework.signature import UNDO
-from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, changed
+from bot.framework.signature import UNDO_FLAG
+from bot.i18n import Code, LazyText, Plural, ShortDateTime, Text, replace_args
 from bot.models.interactions import CapabilityRegistry, MessageContent, Reply
 from bot.ports import Clock, Outage, OutboxMessage, PendingDelivery, QueuedMessage, Store, T, UnavailableError
 
-PATIENCE: Final = timedelta(seconds=1.5)
+DELIVERY_WAIT: Final = timedelta(seconds=1.5)
 """How long a reply waits to learn whether its messages were posted."""
-_LOOK: Final = 0.05
-_POSTED: Final = Text("Posted:")
+_POLL_INTERVAL_SECONDS: Final = 0.05
+_POSTED_LABEL: Final = Text("Posted:")
 """The status label that is corrected as long as no message has arrived."""
-_ONLY_SAVED: Final = {
+_SAVED_TEXTS: Final = {
     "Objection posted: “{reason}”": Text("Objection saved, but not posted yet: “{reason}”", reason=""),
     "Objection posted, without your name: “{reason}”": Text(
         "Objection saved without your name, but not posted yet: “{reason}”", reason=""
@@ -35,21 +35,21 @@ _ONLY_SAVED: Final = {
     "Comment posted: “{reason}”": Text("Comment saved, but not posted yet: “{reason}”", reason=""),
 }
 """Corrections for what is posted by editing a card. It is valid anyway, so the rest of the reply is kept."""
-_IN_VAIN: Final = (
+_PERMANENT_FAILURES: Final = (
     DeliveryFailure.NO_CHANNEL,
     DeliveryFailure.POSTS_ONLY,
     DeliveryFailure.ARCHIVED,
-    DeliveryFailure.UNFIT,
+    DeliveryFailure.INVALID_MESSAGE,
 )
 
 
-async def with_posts(
+async def attach_queued_messages(
     reply: Reply,
-    posts: Sequence[QueuedMessage],
-    who: AccountRef,
+    messages: Sequence[QueuedMessage],
+    account: AccountRef,
     store: Store[T],
     registry: Registry[T],
-    at: datetime,
+    now: datetime,
 ) -> Reply:
     """Attach the rendered messages that a command has queued to its reply, for callers that see no channel.
 
@@ -60,26 +60,30 @@ async def with_posts(
     """
 
     def render_readable(tx: T) -> Iterable[tuple[ChannelRef, MessageContent, bool]]:
-        for queued in dict.fromkeys(posts):
+        for queued in dict.fromkeys(messages):
             channel = ChannelRef.parse(queued.address)
             if channel.is_private:
-                may_read = channel == ChannelRef.private(who)
+                may_read = channel == ChannelRef.private(account)
             else:
-                may_read = tx.context(who, channel, None).seat is not None
+                may_read = tx.load_context(account, channel, None).membership is not None
             outbox_message = OutboxMessage(
                 0, queued.kind, queued.subject, queued.address, False, "", 0, None, None
             )
-            if may_read and queued.at <= at and (content := render_message(tx, registry, outbox_message, at)):
+            if (
+                may_read
+                and queued.due_at <= now
+                and (content := render_message(tx, registry, outbox_message, now))
+            ):
                 yield channel, content, queued.is_edit
 
     try:
-        return replace(reply, posts=await store.read(lambda tx: tuple(render_readable(tx))))
+        return replace(reply, messages=await store.read(lambda tx: tuple(render_readable(tx))))
     except UnavailableError:
         return reply  # The command was committed, so its reply is still true.
 
 
-async def with_delivery(
-    reply: Reply, posts: Sequence[QueuedMessage], store: Store[T], clock: Clock, patience: timedelta
+async def add_delivery_status(
+    reply: Reply, messages: Sequence[QueuedMessage], store: Store[T], clock: Clock, max_wait: timedelta
 ) -> Reply:
     """Wait briefly for a command's messages to be sent, and add any delay or failure to its reply.
 
@@ -96,29 +100,31 @@ async def with_delivery(
         The amended reply, or the original one if the database cannot be read.
     """
     started_at = clock.now()
-    channels = {message: ChannelRef.parse(message.address) for message in posts if message.at <= started_at}
+    channels = {
+        message: ChannelRef.parse(message.address) for message in messages if message.due_at <= started_at
+    }
     due = [message for message, channel in channels.items() if not (channel.is_role or channel.is_events)]
     in_channels = [message for message in due if not channels[message].is_private]
 
     # A reply that says "Posted" is worth delaying until that is known to be true.
     edits = {message for message in in_channels if message.is_edit}
     says_posted = bool(edits) or any(map(_says_posted, reply.blocks))
-    private_deadline = started_at + patience
-    channel_deadline = started_at + patience * (3 if says_posted else 1)
+    private_deadline = started_at + max_wait
+    channel_deadline = started_at + max_wait * (3 if says_posted else 1)
 
     def read_status(tx: T) -> tuple[list[Outage], dict[QueuedMessage, PendingDelivery], bool]:
         outages = [
             outage
-            for outage in tx.outages()
-            if any(message.address.startswith(outage.place) for message in due)
+            for outage in tx.list_outages()
+            if any(message.address.startswith(outage.address_prefix) for message in due)
         ]
         pending = {
             message: delivery
             for message in in_channels
-            if (delivery := tx.unposted(message))
-            and (_outage_of(delivery, outages) or not _rests(delivery, clock.now()))
+            if (delivery := tx.find_pending_delivery(message))
+            and (_find_outage(delivery, outages) or not _is_throttled(delivery, clock.now()))
         }
-        private = (tx.unposted(message) for message in due if channels[message].is_private)
+        private = (tx.find_pending_delivery(message) for message in due if channels[message].is_private)
         should_wait = has_attempt_before(pending.values(), channel_deadline) or has_attempt_before(
             private, private_deadline
         )
@@ -127,55 +133,61 @@ async def with_delivery(
     def has_attempt_before(messages: Iterable[PendingDelivery | None], deadline: datetime) -> bool:
         """Return whether any of the messages will be attempted between now and the deadline."""
         return clock.now() < deadline and any(
-            delivery and not delivery.trouble and (delivery.until is None or delivery.until < deadline)
+            delivery
+            and not delivery.failure_reason
+            and (delivery.retry_at is None or delivery.retry_at < deadline)
             for delivery in messages
         )
 
     try:
         outages, pending, should_wait = await store.read(read_status)
         while should_wait:
-            await asyncio.sleep(_LOOK)
+            await asyncio.sleep(_POLL_INTERVAL_SECONDS)
             outages, pending, should_wait = await store.read(read_status)
     except UnavailableError:
         return reply  # The command was committed, so its reply is still true.
-    if not patience:
+    if not max_wait:
         pending = {
             message: delivery
             for message, delivery in pending.items()
-            if delivery.trouble or delivery.held or _outage_of(delivery, outages)
+            if delivery.failure_reason or delivery.hold_reason or _find_outage(delivery, outages)
         }
     if edits and edits <= pending.keys():
         blocks = (
-            replace(block, text=_only_saved(block.text)) if isinstance(block, Paragraph) else block
+            replace(block, text=_reword_as_saved(block.text)) if isinstance(block, Paragraph) else block
             for block in reply.blocks
         )
         reply = replace(reply, blocks=tuple(blocks))
     none_posted = pending.keys() == set(in_channels)
-    return with_unposted(
-        reply, [*pending.values()], outages, clock.now(), store.capabilities, everywhere=none_posted
+    return add_pending_notes(
+        reply, [*pending.values()], outages, clock.now(), store.capabilities, none_posted=none_posted
     )
 
 
-def _rests(edit: PendingDelivery, at: datetime) -> bool:
+def _is_throttled(edit: PendingDelivery, now: datetime) -> bool:
     """Return whether an edit only waits for the interval between edits, which is not worth waiting for."""
-    return edit.may_rest and edit.until is not None and at < edit.until <= at + CARD_EDIT_INTERVAL
+    return (
+        edit.may_be_throttled
+        and edit.retry_at is not None
+        and now < edit.retry_at <= now + CARD_EDIT_INTERVAL
+    )
 
 
-def _only_saved(words: LazyText) -> LazyText:
-    if not isinstance(words, Text):
-        return words
-    args = {name: _only_saved(arg) if isinstance(arg, Text) else arg for name, arg in words.args.items()}
-    return changed(_ONLY_SAVED.get(words.source, words), args)
+def _reword_as_saved(text: LazyText) -> LazyText:
+    if not isinstance(text, Text):
+        return text
+    args = {name: _reword_as_saved(arg) if isinstance(arg, Text) else arg for name, arg in text.args.items()}
+    return replace_args(_SAVED_TEXTS.get(text.source, text), args)
 
 
-def with_unposted(
+def add_pending_notes(
     reply: Reply,
-    unposted: Sequence[PendingDelivery],
-    away: Sequence[Outage],
-    at: datetime,
+    pending: Sequence[PendingDelivery],
+    outages: Sequence[Outage],
+    now: datetime,
     capabilities: CapabilityRegistry,
     *,
-    everywhere: bool,
+    none_posted: bool,
 ) -> Reply:
     """Add notes about undelivered messages to a reply, and correct its "Posted" if nothing was posted.
 
@@ -188,23 +200,30 @@ def with_unposted(
         none_posted: Whether no channel has received anything.
     """
     failures = {
-        delivery.address: reason for delivery in unposted if (reason := delivery.trouble or delivery.held)
+        delivery.address: reason
+        for delivery in pending
+        if (reason := delivery.failure_reason or delivery.hold_reason)
     }
-    dead_letters = {delivery.address for delivery in unposted if delivery.is_given_up}
-    waiting = {delivery.address: delivery for delivery in unposted if delivery.address not in failures}
-    needs_correction = bool(unposted) and everywhere and any(map(_says_posted, reply.blocks))
+    dead_letters = {delivery.address for delivery in pending if delivery.is_dead_letter}
+    waiting = {delivery.address: delivery for delivery in pending if delivery.address not in failures}
+    needs_correction = bool(pending) and none_posted and any(map(_says_posted, reply.blocks))
     notes = [
         *(
-            explain(reason, ChannelRef.parse(address), capabilities, is_given_up=address in dead_letters)
+            explain_delivery_failure(
+                reason, ChannelRef.parse(address), capabilities, is_dead_letter=address in dead_letters
+            )
             for address, reason in failures.items()
         ),
-        *(_outage_note(outage, at) for outage in {delivery.platform: delivery for delivery in away}.values()),
         *(
-            _waiting_note(delivery, at)
+            _format_outage_note(outage, now)
+            for outage in {delivery.platform: delivery for delivery in outages}.values()
+        ),
+        *(
+            _format_delay_note(delivery, now)
             for delivery in waiting.values()
             # A short delay is mentioned only if the reply would have said "Posted".
-            if not _outage_of(delivery, away)
-            and (needs_correction or (delivery.until or at) - at > timedelta(minutes=1))
+            if not _find_outage(delivery, outages)
+            and (needs_correction or (delivery.retry_at or now) - now > timedelta(minutes=1))
         ),
     ]
     if not needs_correction:
@@ -218,17 +237,17 @@ def with_unposted(
             rest = reply.blocks[index + 1 :]
             # Nobody can vote on a refused poll, so the rest of the reply would mislead.
             blocks += (
-                replace(block, word=label),
+                replace(block, label=label),
                 *map(Paragraph, notes),
-                *(rest if waiting else _cancel_buttons(rest)),
+                *(rest if waiting else _make_cancel_row(rest)),
             )
             break
         blocks.append(block)
     return replace(reply, blocks=tuple(blocks))
 
 
-def explain(
-    trouble: str, channel: ChannelRef, capabilities: CapabilityRegistry, *, is_given_up: bool
+def explain_delivery_failure(
+    failure_reason: str, channel: ChannelRef, capabilities: CapabilityRegistry, *, is_dead_letter: bool
 ) -> Text:
     """Explain why a message was refused, and how to fix that on its platform.
 
@@ -238,14 +257,14 @@ def explain(
         capabilities: The platforms' capabilities.
         is_dead_letter: Whether the message is no longer retried automatically.
     """
-    failure, detail = split_trouble(trouble)
-    platform, declared = platform_name(channel.platform), capabilities.get(channel)
+    failure, detail = parse_failure_reason(failure_reason)
+    platform, declared = format_platform_name(channel.platform), capabilities.get(channel)
     match failure:
-        case _ if failure in HELD and is_given_up:
+        case _ if failure in RECOVERABLE_FAILURES and is_dead_letter:
             return Text(
                 "I could not post in {channel} for a month. Let me post there first.", channel=channel
             )
-        case DeliveryFailure.SHUT_OUT if declared.invite_command:
+        case DeliveryFailure.NO_ACCESS if declared.invite_command:
             return Text(
                 "I am not in {channel}. Type {invite} there, and it comes by itself.",
                 channel=channel,
@@ -255,7 +274,7 @@ def explain(
             return Text(
                 "A post in {channel} is locked. Unlock it, and my message comes by itself.", channel=channel
             )
-        case DeliveryFailure.SHUT_OUT | DeliveryFailure.LOCKED:
+        case DeliveryFailure.NO_ACCESS | DeliveryFailure.LOCKED:
             return Text(
                 "I may not write in {channel}. Allow Convenor to send messages there, and it comes by itself.",
                 channel=channel,
@@ -278,18 +297,18 @@ def explain(
                 channel=channel,
                 reason=detail,
             )
-        case DeliveryFailure.UNFIT:
+        case DeliveryFailure.INVALID_MESSAGE:
             return Text(
                 "{platform} does not take my message in {channel}: “{reason}”. Tell the person who runs me.",
                 platform=platform,
                 channel=channel,
                 reason=detail,
             )
-        case DeliveryFailure.CLOSED:
+        case DeliveryFailure.RECIPIENT_REFUSED:
             return Text("{channel} refuses my messages. Check that this address is right.", channel=channel)
         case DeliveryFailure.DELETED:
             return Text("Somebody deleted a message of mine in {channel}.", channel=channel)
-        case DeliveryFailure.DOUBTFUL:
+        case DeliveryFailure.UNCERTAIN:
             return Text(
                 "Did my message arrive in {channel}? Look there before you post it again.", channel=channel
             )
@@ -297,49 +316,51 @@ def explain(
             return Text("I cannot post in {channel}: {trouble}.", channel=channel, trouble=detail)
 
 
-def can_be_posted_again(trouble: str, *, is_given_up: bool) -> bool:
+def can_be_posted_again(failure_reason: str, *, is_dead_letter: bool) -> bool:
     """Return whether to offer **Post again** for a refused message.
 
     It is not offered where it cannot help, or while an archived channel is still being retried automatically.
     """
-    failure, _ = split_trouble(trouble)
-    return failure not in _IN_VAIN or (failure in HELD and is_given_up)
+    failure, _ = parse_failure_reason(failure_reason)
+    return failure not in _PERMANENT_FAILURES or (failure in RECOVERABLE_FAILURES and is_dead_letter)
 
 
-def _outage_of(message: PendingDelivery, away: Iterable[Outage]) -> Outage | None:
-    return next((outage for outage in away if message.address.startswith(outage.place)), None)
+def _find_outage(delivery: PendingDelivery, outages: Iterable[Outage]) -> Outage | None:
+    return next((outage for outage in outages if delivery.address.startswith(outage.address_prefix)), None)
 
 
-def _outage_note(outage: Outage, at: datetime) -> Text:
+def _format_outage_note(outage: Outage, now: datetime) -> Text:
     problem = Text(
         "{platform} does not answer now. I post this there as soon as it does.", platform=outage.platform
     )
-    return Text("{said} {sentence}", said=problem, sentence=_next_try(outage.until, at))
+    return Text("{said} {sentence}", said=problem, sentence=_format_next_attempt(outage.retry_at, now))
 
 
-def _waiting_note(message: PendingDelivery, at: datetime) -> Text:
-    channel = ChannelRef.parse(message.address)
-    if message.until is None or message.until <= at:
+def _format_delay_note(delivery: PendingDelivery, now: datetime) -> Text:
+    channel = ChannelRef.parse(delivery.address)
+    if delivery.retry_at is None or delivery.retry_at <= now:
         return Text("It is on its way to {channel}.", channel=channel)
     problem = Text("{channel} did not take it yet.", channel=channel)
-    return Text("{said} {sentence}", said=problem, sentence=_next_try(message.until, at))
+    return Text("{said} {sentence}", said=problem, sentence=_format_next_attempt(delivery.retry_at, now))
 
 
-def _next_try(until: datetime, at: datetime) -> LazyText:
-    seconds = max(ceil((until - at).total_seconds()), 1)
+def _format_next_attempt(retry_at: datetime, now: datetime) -> LazyText:
+    seconds = max(ceil((retry_at - now).total_seconds()), 1)
     if seconds > 90:
-        return Text("Next try: {at}.", at=ShortDateTime(until))
+        return Text("Next try: {at}.", at=ShortDateTime(retry_at))
     return Plural("Next try: in {n} second.", "Next try: in {n} seconds.", n=seconds)
 
 
 def _says_posted(block: Block) -> TypeGuard[StatusLine]:
-    return isinstance(block, StatusLine) and block.word == _POSTED
+    return isinstance(block, StatusLine) and block.label == _POSTED_LABEL
 
 
-def _cancel_buttons(blocks: Sequence[Block]) -> tuple[ButtonRow, ...]:
+def _make_cancel_row(blocks: Sequence[Block]) -> tuple[ButtonRow, ...]:
     """Return the **Undo** button of a poll that was just opened, relabelled as **Cancel poll**."""
     buttons = (button for block in blocks if isinstance(block, ButtonRow) for button in block.buttons)
     undo = [
-        replace(button, label=Text("Cancel poll")) for button in buttons if (UNDO, "yes") in button.values
+        replace(button, label=Text("Cancel poll"))
+        for button in buttons
+        if (UNDO_FLAG, "yes") in button.values
     ]
     return (ButtonRow(tuple(undo)),) if undo else ()

@@ -17,33 +17,33 @@ from urllib.parse import quote
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow
 from bot.errors import CommandError, ErrorCode
-from bot.framework.buttons import EDIT, YES
+from bot.framework.buttons import CONTINUE_PATH, EDIT_PATH
 from bot.framework.context import CommandContext
-from bot.framework.events import ButtonPressed
-from bot.framework.member_events import ProfileSeen
-from bot.framework.pagination import MORE
+from bot.framework.events import ButtonClicked
+from bot.framework.member_events import ProfileReported
+from bot.framework.pagination import SHOW_MORE_PATH
 from bot.framework.params import LongTextParam, TextParam
 from bot.framework.payloads import KEY_MARK
-from bot.framework.signature import UNDO, CommandSignature
+from bot.framework.signature import UNDO_FLAG, CommandSignature
 from bot.i18n import Text
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, fields_to_arguments
-from bot.models.members import has_changed
+from bot.models.members import has_profile_changed
 from bot.ports import Draft, Store, T
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 
-_LINK: Final = f"{KEY_MARK}link"
+_PERMALINK_FIELD: Final = f"{KEY_MARK}link"
 """The draft value with the link to the message that the command is about. Forms do not send it back."""
 
-_MENTIONED: Final = f"{KEY_MARK}mentioned"
+_MENTIONS_FIELD: Final = f"{KEY_MARK}mentioned"
 """The draft value with the mentioned accounts. Forms do not send them back."""
 
-_CARRIED: Final = 40
+_MAX_SECRET_LENGTH: Final = 40
 """The characters that fit into a button's payload beside the key of a draft."""
 
 
-def too_old(path: str) -> CommandError:
+def draft_expired_error(path: str) -> CommandError:
     """Make the error for a draft that has expired or belongs to another user. `path` is that of the button."""
-    if path == MORE:
+    if path == SHOW_MORE_PATH:
         text = Text("This answer is too old, or somebody else's. Please use the command again.")
     else:
         text = Text("This form is too old, or somebody else's. Please start the command again.")
@@ -52,9 +52,9 @@ def too_old(path: str) -> CommandError:
 
 def save_draft(
     ctx: CommandContext[T],
-    spec: CommandSignature,
-    given: Mapping[str, str],
-    carries: Iterable[tuple[str, str]] = (),
+    signature: CommandSignature,
+    arguments: Mapping[str, str],
+    hidden_values: Iterable[tuple[str, str]] = (),
 ) -> str:
     """Save a command's arguments in a draft. This needs a writing transaction.
 
@@ -68,82 +68,94 @@ def save_draft(
         The key of the draft.
     """
     key = ctx.request.draft or ctx.generate_key()
-    values = draft_values(ctx.request, spec, given) | dict(carries)
-    ctx.tx.keep_draft(key, Draft(str(ctx.request.actor), spec.path, values), ctx.now)
+    values = make_draft_values(ctx.request, signature, arguments) | dict(hidden_values)
+    ctx.tx.save_draft(key, Draft(str(ctx.request.actor), signature.path, values), ctx.now)
     return key
 
 
-def draft_values(request: Request, spec: CommandSignature, given: Mapping[str, str]) -> dict[str, str]:
+def make_draft_values(
+    request: Request, signature: CommandSignature, arguments: Mapping[str, str]
+) -> dict[str, str]:
     """Return the values that a draft stores for a request.
 
     Typed secrets are left out, and entity keys from a button are prefixed with `KEY_MARK`. The request's
     permalink and mentions are added, because a form does not send them back.
     """
-    if request.source is RequestSource.PRESS:
-        key_params = {param.name for param in spec.params if param.is_key}
-        values = {name: KEY_MARK + value if name in key_params else value for name, value in given.items()}
+    if request.source is RequestSource.CLICK:
+        key_params = {param.name for param in signature.params if param.is_key}
+        values = {
+            name: KEY_MARK + value if name in key_params else value for name, value in arguments.items()
+        }
     else:
-        values = {name: value for name, value in given.items() if name not in secrets_of(spec)}
-    kinds = ((param.name, param.kind) for param in spec.params if param.name in values)
-    values |= {name: kind.stored(values[name]) for name, kind in kinds if isinstance(kind, LongTextParam)}
-    if request.known.permalink:
-        values[_LINK] = request.known.permalink
-    if mentions := _mentioned(request.known, values):
-        values[_MENTIONED] = mentions
+        values = {
+            name: value for name, value in arguments.items() if name not in list_secret_params(signature)
+        }
+    kinds = ((param.name, param.type) for param in signature.params if param.name in values)
+    values |= {name: kind.redact(values[name]) for name, kind in kinds if isinstance(kind, LongTextParam)}
+    if request.platform_info.permalink:
+        values[_PERMALINK_FIELD] = request.platform_info.permalink
+    if mentions := _serialize_mentions(request.platform_info, values):
+        values[_MENTIONS_FIELD] = mentions
     return values
 
 
-def secrets_of(spec: CommandSignature) -> Collection[str]:
+def list_secret_params(signature: CommandSignature) -> Collection[str]:
     """Return the names of the parameters whose values may be secret, and are therefore not saved in drafts."""
-    return {param.name for param in spec.params if isinstance(param.kind, TextParam) and not param.kind.keep}
+    return {
+        param.name
+        for param in signature.params
+        if isinstance(param.type, TextParam) and not param.type.save_in_draft
+    }
 
 
 def has_secrets(signature: CommandSignature) -> bool:
     """Return whether some input of the command must never be stored in a draft."""
-    kinds = (param.kind for param in signature.params)
-    return bool(secrets_of(signature)) or any(
-        isinstance(kind, LongTextParam) and kind.stored is not str for kind in kinds
+    kinds = (param.type for param in signature.params)
+    return bool(list_secret_params(signature)) or any(
+        isinstance(kind, LongTextParam) and kind.redact is not str for kind in kinds
     )
 
 
-def secret_values(spec: CommandSignature, given: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
+def list_secret_values(
+    signature: CommandSignature, arguments: Mapping[str, str]
+) -> tuple[tuple[str, str], ...]:
     """List the secret arguments that a button carries instead of the draft.
 
     A value that is too long for the button is omitted, so the user is asked for it again.
     """
-    secrets = [(name, value) for name, value in given.items() if name in secrets_of(spec)]
-    return tuple((name, value) for name, value in secrets if len(quote(value)) <= _CARRIED)
+    secrets = [(name, value) for name, value in arguments.items() if name in list_secret_params(signature)]
+    return tuple((name, value) for name, value in secrets if len(quote(value)) <= _MAX_SECRET_LENGTH)
 
 
-def _mentioned(known: PlatformInfo, values: Mapping[str, str]) -> str:
+def _serialize_mentions(info: PlatformInfo, values: Mapping[str, str]) -> str:
     """Return the mentions in the values as JSON, with the platform's details of each account, or "" if none."""
     mentions = [
         [
             word,
             str(account),
-            known.names.get(account, ""),
-            account in known.bots,
-            account in known.deactivated,
+            info.names.get(account, ""),
+            account in info.bots,
+            account in info.deactivated,
         ]
-        for word, account in known.mentions.items()
+        for word, account in info.mentions.items()
         if any(word in value for value in values.values())
     ]
     return json.dumps(mentions) if mentions else ""
 
 
-def _remembered(known: PlatformInfo, mentioned: str) -> PlatformInfo:
+def _restore_mentions(info: PlatformInfo, serialized: str) -> PlatformInfo:
     """Add a draft's mentions to those of the submitted form, which take precedence."""
-    rows = json.loads(mentioned or "[]")
+    rows = json.loads(serialized or "[]")
     people: list[tuple[Any, ...]] = [(word, AccountRef.parse(ref), *more) for word, ref, *more in rows]
     if not people:
-        return known
-    current = cast(MutableMapping[str, AccountRef], known.mentions)
+        return info
+    current = cast(MutableMapping[str, AccountRef], info.mentions)
     return replace(
-        known,
+        info,
         mentions=ChainMap(current, {word: account for word, account, *_ in people}),
-        names={account: name for _, account, name, *_ in people if name} | dict(known.names),
-        bots=known.bots | {account for _, account, _, is_bot, _ in people if is_bot},
-        deactivated=known.deactivated
+        names={account: name for _, account, name, *_ in people if name} | dict(info.names),
+        bots=info.bots | {account for _, account, _, is_bot, _ in people if is_bot},
+        deactivated=info.deactivated
         | {account for _, account, _, _, is_deactivated in people if is_deactivated},
     )
 
@@ -154,52 +166,60 @@ async def restore_request(store: Store[T], request: Request, now: datetime) -> R
     Raises:
         CommandError: The draft has expired or belongs to another user.
     """
-    key = request.draft or request.given.get("draft", "")
-    draft = await store.read(lambda tx: tx.draft(key, str(request.actor), now))
+    key = request.draft or request.arguments.get("draft", "")
+    draft = await store.read(lambda tx: tx.find_draft(key, str(request.actor), now))
     if draft is None:
-        raise too_old(request.path)
-    return reopened(request, draft, key) if request.path in (EDIT, MORE, YES) else continued(request, draft)
+        raise draft_expired_error(request.path)
+    return (
+        reopen_draft(request, draft, key)
+        if request.path in (EDIT_PATH, SHOW_MORE_PATH, CONTINUE_PATH)
+        else merge_draft(request, draft)
+    )
 
 
-def continued(request: Request, draft: Draft) -> Request:
+def merge_draft(request: Request, draft: Draft) -> Request:
     """Return a submitted form's request, completed with the values in its draft."""
-    arguments = {**draft.given, **fields_to_arguments(request.given)}
-    link = arguments.pop(_LINK, request.known.permalink)
-    info = replace(_remembered(request.known, arguments.pop(_MENTIONED, "")), permalink=link)
-    return replace(request, path=draft.path, given=arguments, known=info)
+    arguments = {**draft.arguments, **fields_to_arguments(request.arguments)}
+    link = arguments.pop(_PERMALINK_FIELD, request.platform_info.permalink)
+    info = replace(
+        _restore_mentions(request.platform_info, arguments.pop(_MENTIONS_FIELD, "")), permalink=link
+    )
+    return replace(request, path=draft.path, arguments=arguments, platform_info=info)
 
 
-def reopened(request: Request, draft: Draft, key: str) -> Request:
+def reopen_draft(request: Request, draft: Draft, key: str) -> Request:
     """Return the request that a draft holds, with the values of the clicked button added."""
-    added = {name: value for name, value in request.given.items() if name != "draft"}
-    if request.path == MORE:  # Its `page` value selects a page of the reply, and is not an argument.
+    added = {name: value for name, value in request.arguments.items() if name != "draft"}
+    if (
+        request.path == SHOW_MORE_PATH
+    ):  # Its `page` value selects a page of the reply, and is not an argument.
         added = {}
-    return continued(replace(request, given=added, draft=key, source=RequestSource.FORM), draft)
+    return merge_draft(replace(request, arguments=added, draft=key, source=RequestSource.FORM), draft)
 
 
-def _undo_in(blocks: Iterable[Block]) -> Button | None:
+def _find_undo_button(blocks: Iterable[Block]) -> Button | None:
     for block in blocks:
         if isinstance(block, ButtonRow):
             for button in block.buttons:
-                if (UNDO, "yes") in button.values:
+                if (UNDO_FLAG, "yes") in button.values:
                     return button
     return None
 
 
 @lru_cache(maxsize=64)  # Everyone who votes in a poll gets the same button.
-def _step(back: Button | None) -> str:
-    return serialize_reply(Reply((ButtonRow((back,) if back else ()),)))
+def _serialize_undo_button(button: Button | None) -> str:
+    return serialize_reply(Reply((ButtonRow((button,) if button else ()),)))
 
 
-def keep_undo(ctx: CommandContext[T], reply: Reply) -> None:
+def save_last_undo(ctx: CommandContext[T], reply: Reply) -> None:
     """Save a reply's **Undo** button for the typed command `undo`. A reply without one clears the previous button."""
-    serialized = _step(_undo_in(reply.blocks) or reply.otherwise)
+    serialized = _serialize_undo_button(_find_undo_button(reply.blocks) or reply.undo_button)
     account = str(ctx.account)
-    key = _undo_key(account, ctx.group_or_none.id if ctx.group_or_none else 0)
-    ctx.tx.keep_draft(key, Draft(account, "undo", {"step": serialized}), ctx.now)
+    key = _make_undo_key(account, ctx.group_or_none.id if ctx.group_or_none else 0)
+    ctx.tx.save_draft(key, Draft(account, "undo", {"step": serialized}), ctx.now)
 
 
-def last_undo(ctx: CommandContext[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
+def find_last_undo(ctx: CommandContext[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
     """Return the **Undo** button of the caller's most recent change.
 
     Args:
@@ -210,31 +230,33 @@ def last_undo(ctx: CommandContext[T], group_ids: Iterable[int]) -> tuple[Button,
         The button, an empty tuple if that change cannot be undone, or None if there is no recent change.
     """
     account = str(ctx.account)
-    keys = [_undo_key(account, group_id) for group_id in group_ids]
-    drafts = [draft for key in keys if (draft := ctx.tx.draft(key, account, ctx.now))]
+    keys = [_make_undo_key(account, group_id) for group_id in group_ids]
+    drafts = [draft for key in keys if (draft := ctx.tx.find_draft(key, account, ctx.now))]
     if not drafts:
         return None
-    last = max(drafts, key=lambda draft: draft.at or ctx.now)
-    (block,) = deserialize_reply(last.given["step"]).blocks
+    last = max(drafts, key=lambda draft: draft.saved_at or ctx.now)
+    (block,) = deserialize_reply(last.arguments["step"]).blocks
     assert isinstance(block, ButtonRow)
     return block.buttons
 
 
-def _undo_key(account: str, group_id: int) -> str:
+def _make_undo_key(account: str, group_id: int) -> str:
     return f"undo {account} {group_id}"
 
 
-def remember(ctx: CommandContext[T], reply: Reply) -> None:
+def record_reply(ctx: CommandContext[T], reply: Reply) -> None:
     """Store the reply to a command that wrote, for a redelivered request and for the typed command `undo`.
 
-    This also emits `ProfileSeen` if the caller's profile has changed, and `ButtonClicked` for a button or a
+    This also emits `ProfileReported` if the caller's profile has changed, and `ButtonClicked` for a button or a
     form in a private conversation.
     """
     request = ctx.request
-    if isinstance(request.actor, AccountRef) and has_changed(request.actor, ctx.person, request.known):
-        ctx.emit(ProfileSeen(request.actor))
-    ctx.tx.remember(request.id, ctx.now, serialize_reply(reply))
-    if request.channel.is_private and request.source in (RequestSource.PRESS, RequestSource.FORM):
-        ctx.emit(ButtonPressed(reply))
-    if isinstance(request.actor, AccountRef) and not reply.is_farewell:
-        keep_undo(ctx, reply)
+    if isinstance(request.actor, AccountRef) and has_profile_changed(
+        request.actor, ctx.person_id, request.platform_info
+    ):
+        ctx.emit(ProfileReported(request.actor))
+    ctx.tx.store_reply(request.id, ctx.now, serialize_reply(reply))
+    if request.channel.is_private and request.source in (RequestSource.CLICK, RequestSource.FORM):
+        ctx.emit(ButtonClicked(reply))
+    if isinstance(request.actor, AccountRef) and not reply.is_user_erased:
+        save_last_undo(ctx, reply)

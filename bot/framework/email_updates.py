@@ -11,7 +11,7 @@ from bot.framework.summaries import SummarySection
 from bot.frozen import frozen
 from bot.i18n import LazyText, Link, TextArg
 
-GROUP_MARK: Final = "~"
+GROUP_ID_MARK: Final = "~"
 """The prefix of a group's id in a link, in place of a web address, which a private group may not have."""
 
 
@@ -21,7 +21,7 @@ class EmailUpdate:
 
     key: str
     """Identifies the update, so that it is not sent twice."""
-    at: datetime
+    occurred_at: datetime
     title: LazyText
     subject: LazyText
     """The subject of the email, unless the recipient also has pending items."""
@@ -31,20 +31,20 @@ class EmailUpdate:
     """The body below the title. If `is_public` is set, it says nothing about the recipient."""
     button: Button
     """The button that shows the entity."""
-    group: int
-    short: str = ""
+    group_id: int
+    short_id: str = ""
     """The short id of its web page, such as D-2."""
-    poll: str = ""
+    poll_short_id: str = ""
     """The short id of the poll whose result it is. The delivery log lists it under that id."""
     is_public: bool = False
     """Whether all of it is public, so that the email can safely be forwarded."""
-    brief: LazyText | None = None
+    summary_line: LazyText | None = None
     """The update in one line, for the weekly digest."""
     section: SummarySection | None = None
     """Its section of the weekly digest, or None if it is the digest itself."""
-    asks: bool = False
+    invites_reply: bool = False
     """Whether a reply of "yes" to the email could refer to this update."""
-    covers: frozenset[str] = frozenset()
+    covered_keys: frozenset[str] = frozenset()
     """The keys of the other updates that it summarises."""
 
     @property
@@ -53,9 +53,13 @@ class EmailUpdate:
         return self.section is None
 
 
-def link_title(title: TextArg, group_id: int, short: str) -> TextArg:
+def link_title(title: TextArg, group_id: int, short_id: str) -> TextArg:
     """Link a title to its entity's page, or return it unchanged if there is no short id.
 
     In an email, the link leads to the public page or uses the recipient's personal link.
     """
-    return Link(title, MessageRef(ChannelRef.for_page(f"{GROUP_MARK}{group_id}"), short)) if short else title
+    return (
+        Link(title, MessageRef(ChannelRef.for_page(f"{GROUP_ID_MARK}{group_id}"), short_id))
+        if short_id
+        else title
+    )

@@ -22,14 +22,14 @@ class GroupCreated(Event):
     """The event that a group was created."""
 
     group_id: int
-    zone: str
+    timezone: str
 
 
 @frozen
-class GroupZoneChanged(Event):
+class GroupTimezoneChanged(Event):
     """The event that the context's group has a new time zone."""
 
-    zone: str
+    timezone: str
 
 
 @frozen
@@ -56,9 +56,9 @@ class MembersRemoved(Event):
     """The event that a coordinator removed members. `MemberLeft` has already been emitted for each."""
 
     participants: tuple[int, ...]
-    never: bool
+    never_eligible: bool
     """Whether they should never have been members. Their contributions to open polls then do not count."""
-    cancels: bool
+    cancel_posts: bool
     """Whether what they posted is cancelled as well."""
 
 
@@ -66,8 +66,8 @@ class MembersRemoved(Event):
 class MembershipClaimed(Event):
     """The event that a person who had joined by themselves took over the membership created for them."""
 
-    old: int
-    new: int
+    old_participant: int
+    new_participant: int
 
 
 @frozen
@@ -109,7 +109,7 @@ class SuspensionEnded(Event):
 
 
 @frozen
-class ButtonPressed(Event):
+class ButtonClicked(Event):
     """The event that a button or form in a private conversation changed something. `reply` is the answer."""
 
     reply: Reply
@@ -140,7 +140,7 @@ class PollEnding(StrEnum):
     PASSED = "passed"
     FAILED = "failed"
     WITHDRAWN = "withdrawn"
-    HEARD = "heard"
+    COMMENTS_CLOSED = "heard"
     """It collected comments instead of votes."""
 
 
@@ -149,7 +149,7 @@ class PollEnded(Event):
     """The event that a poll has ended. It is emitted after the result has been stored."""
 
     key: str
-    short: str
+    short_id: str
     """The id that users type, such as P-12."""
     group_id: int
     ending: PollEnding

@@ -5,33 +5,23 @@ refer to entities by kind.
 """
 
 from __future__ import annotations
-from collections.abc import Callable
-from collections.abc import Mapping
-from collections.abc import Sequence
-from dataclasses import KW_ONLY
-from dataclasses import field
-from datetime import datetime
-from datetime import timedelta
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import KW_ONLY, field
+from datetime import datetime, timedelta
 from enum import StrEnum
-from typing import Any
-from typing import Final
-from typing import Generic
-from bot.blocks import Block
-from bot.blocks import Button
+from typing import Any, Final, Generic
+
+from bot.blocks import Block, Button
 from bot.errors import CommandError
 from bot.framework.commands import Command
-from bot.framework.context import CommandContext
-from bot.framework.context import MessageContext
+from bot.framework.context import CommandContext, MessageContext
 from bot.framework.events import Event
 from bot.framework.hooks import Hook
 from bot.framework.summaries import PrivilegedAct
 from bot.frozen import frozen
-from bot.i18n import LazyText
-from bot.i18n import Text
-from bot.models.interactions import Form
-from bot.models.interactions import MessageContent
-from bot.models.interactions import Reply
-from bot.models.interactions import Suggestion
+from bot.i18n import LazyText, Text
+from bot.models.interactions import Form, MessageContent, Reply, Suggestion
 from bot.ports import T
 
 # Commands and entities
@@ -41,7 +31,7 @@ SuggestionFilter = Callable[[Any], bool]
 """A predicate that tells whether an entity should be suggested for a parameter."""
 
 
-def accept_all(record: Any) -> bool:
+def accept_all(entity: Any) -> bool:
     """Return True for any entity. This is the `SuggestionFilter` that filters nothing."""
     return True
 
@@ -50,10 +40,10 @@ Guard = Callable[[CommandContext[Any], Any], object]
 """`(ctx, entity)`: raises `CommandError` if a command cannot be used on the entity now. The handler calls it too."""
 
 
-def passes_guard(guard: Guard, ctx: CommandContext[Any], thing: Any) -> bool:
+def passes_guard(guard: Guard, ctx: CommandContext[Any], entity: Any) -> bool:
     """Return whether a guard accepts an entity, instead of raising its `CommandError`."""
     try:
-        guard(ctx, thing)
+        guard(ctx, entity)
     except CommandError:
         return False
     return True
@@ -63,13 +53,13 @@ def passes_guard(guard: Guard, ctx: CommandContext[Any], thing: Any) -> bool:
 class JoinPrompt:
     """The messages for a non-member who uses a command that requires membership."""
 
-    refusal: Text
+    reason: Text
     """Why they are asked to join."""
     deferral: Text
     """The notice that the command will be executed once a coordinator has approved them."""
 
 
-_JOIN_PROMPT: Final = JoinPrompt(
+_DEFAULT_JOIN_PROMPT: Final = JoinPrompt(
     Text("Only members can do this."), Text("What you asked for waits for that.")
 )
 
@@ -87,7 +77,7 @@ class Handler(Generic[T]):
     """
     guards: Mapping[str, Guard] = field(default_factory=dict)
     """Guards by parameter name. Entities that they refuse are not suggested, and no form opens for them."""
-    suits: Mapping[str, Callable[[CommandContext[T], Any], bool]] = field(default_factory=dict)
+    suggestion_filters: Mapping[str, Callable[[CommandContext[T], Any], bool]] = field(default_factory=dict)
     """By parameter name, `(ctx, entity)`: whether an entity that the guard allows is worth suggesting."""
     customize_form: Callable[[CommandContext[T], Mapping[str, Any], Form], Form] | None = None
     """`(ctx, values, form)`: adapts the form that was generated from the declaration.
@@ -95,26 +85,26 @@ class Handler(Generic[T]):
     It might show a poll's question, a menu for each rank, or the current settings. `values` are the
     arguments that have been resolved so far.
     """
-    alone: Callable[[CommandContext[T]], Reply | None] | None = None
+    overview: Callable[[CommandContext[T]], Reply | None] | None = None
     """`(ctx)`: the reply to the command without arguments, such as the open polls. None opens the form."""
-    possible: Callable[[CommandContext[T]], object] | None = None
+    precondition: Callable[[CommandContext[T]], object] | None = None
     """`(ctx)`: raises `CommandError` if the command is impossible now, before any confirmation or form is shown."""
     undo: Callable[[CommandContext[T], Mapping[str, Any]], Reply] | None = None
     """`(ctx, previous_state)`: reverses the command, using the state that it passed to `make_undo_buttons`."""
 
-    is_nameless: Callable[[CommandContext[T], Any], bool] | None = None
+    is_anonymous: Callable[[CommandContext[T], Any], bool] | None = None
     """`(ctx, command)`: whether the caller acts anonymously.
 
     An invited member then keeps that status, because others could identify them by seeing them join at the
     same moment.
     """
-    join_prompt: JoinPrompt = _JOIN_PROMPT
+    join_prompt: JoinPrompt = _DEFAULT_JOIN_PROMPT
 
-    def takes(self, ctx: CommandContext[T], param: str, thing: Any) -> bool:
+    def is_applicable(self, ctx: CommandContext[T], param: str, entity: Any) -> bool:
         """Return whether an entity passes both the guard and the suggestion filter of the parameter `param`."""
-        guard, is_suitable = self.guards.get(param), self.suits.get(param)
-        return (guard is None or passes_guard(guard, ctx, thing)) and (
-            is_suitable is None or is_suitable(ctx, thing)
+        guard, is_suitable = self.guards.get(param), self.suggestion_filters.get(param)
+        return (guard is None or passes_guard(guard, ctx, entity)) and (
+            is_suitable is None or is_suitable(ctx, entity)
         )
 
 
@@ -154,13 +144,13 @@ class RelatedDetails:
     """Related entities with their own buttons, such as the objections to a poll."""
     buttons: tuple[Button, ...] = ()
     """Buttons for the bottom row: "Add minority view"."""
-    manage: tuple[Button, ...] = ()
+    manage_buttons: tuple[Button, ...] = ()
     """Entries for the menu of those who may edit the entity: "Set review date"."""
-    first: tuple[Block, ...] = ()
+    leading_blocks: tuple[Block, ...] = ()
     """Blocks that a web page shows directly below the entity's text, such as a decision's action items."""
 
 
-_WHICH: Final = Text("Which one do you mean?")
+_DEFAULT_CHOICE_PROMPT: Final = Text("Which one do you mean?")
 
 
 @frozen
@@ -169,7 +159,7 @@ class Lookup(Generic[T]):
 
     kind: str
     """The name that `EntityParam` and `Job` refer to, such as "poll"."""
-    find: Callable[[CommandContext[T], str, bool], Any]
+    get: Callable[[CommandContext[T], str, bool], Any]
     """`(ctx, text, is_key)`: returns the entity for typed text or a button's key.
 
     It raises `CommandError` if there is none, or if the caller may not know of it.
@@ -178,17 +168,19 @@ class Lookup(Generic[T]):
     """`(ctx, prefix, filter)`: lists the matching entities that pass the filter. Those that need the caller
     come first.
     """
-    typed: Callable[[Any], str] = lambda entity: str(entity.short_id)
+    format_id: Callable[[Any], str] = lambda entity: str(entity.short_id)
     """`(entity)`: returns what users type to refer to it. The default is its short id."""
-    letter: str = ""
+    id_prefix: str = ""
     """The letter of its short ids, such as "P" for P-1, or "" if it has none."""
-    card: str = ""
+    card_kind: str = ""
     """The kind of message that shows the entity, and is edited when the entity changes."""
-    which: Text = _WHICH
+    choice_prompt: Text = _DEFAULT_CHOICE_PROMPT
     """The question to ask when the id is omitted and several entities are possible."""
-    within: Mapping[str, Callable[[CommandContext[T], Any], RelatedDetails]] = field(default_factory=dict)
+    related_details: Mapping[str, Callable[[CommandContext[T], Any], RelatedDetails]] = field(
+        default_factory=dict
+    )
     """By the kind of another entity, `(ctx, other_entity)`: what entities of this kind add to its details."""
-    began: Callable[[Any], datetime | None] = lambda entity: None
+    get_start_time: Callable[[Any], datetime | None] = lambda entity: None
     """`(entity)`: when it began. It is public if its group was public by then, and never if this returns None."""
 
 
@@ -200,7 +192,7 @@ class UncertainDeliveryPolicy(StrEnum):
 
     REPEAT = "repeat"
     """Send it again, with a note that it may be a duplicate."""
-    PARK = "park"
+    DEAD_LETTER = "park"
     """Keep it as a dead letter, which coordinators are told about."""
 
 
@@ -209,14 +201,14 @@ class MessageType(Generic[T]):
     """A kind of message that the outbox can send."""
 
     kind: str
-    view: Callable[[MessageContext[T]], MessageContent | None]
+    render: Callable[[MessageContext[T]], MessageContent | None]
     """`(context)`: renders the message from current data, or returns None if it is no longer needed."""
-    unknown: UncertainDeliveryPolicy = UncertainDeliveryPolicy.REPEAT
-    begins: bool = False
+    uncertain_delivery: UncertainDeliveryPolicy = UncertainDeliveryPolicy.REPEAT
+    starts_thread: bool = False
     """Whether it starts its own thread in a forum. Other messages go into the thread of the pinned card."""
-    moves: bool = False
+    can_repost: bool = False
     """Whether it is posted again if it can no longer be edited."""
-    on_lists: bool = False
+    to_mailing_lists: bool = False
     """Whether mailing lists receive it too. There it cannot be edited or deleted."""
 
 
@@ -250,7 +242,7 @@ class Feature(Generic[T]):
     messages: tuple[MessageType[T], ...] = ()
     audit: Mapping[str, Text | AnonymousAuditText | PublicAuditText] = field(default_factory=dict)
     """The description of each kind of audit entry that it writes: `{"poll.opened": Text("opened a poll")}`."""
-    powers: Mapping[str, PrivilegedAct] = field(default_factory=dict)
+    privileged_acts: Mapping[str, PrivilegedAct] = field(default_factory=dict)
     """The kinds of audit entry that record the use of power over others."""
     listeners: Mapping[type[Event], Callable[[CommandContext[T], Any], LazyText | None]] = field(
         default_factory=dict

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 MAX_FIELDS = 5
 """The fields in one form. This is Discord's limit, the lowest of all platforms."""
-MOST_SUGGESTIONS = 25
+MAX_SUGGESTIONS = 25
 """The options in autocomplete or a select menu (Discord's limit)."""
-MOST_TICKS = 10
+MAX_CHECKBOXES = 10
 """The checkboxes in one field (Slack's and Discord's limit). More options are shown as a menu."""
-MOST_RADIO = 3
+MAX_RADIO_BUTTONS = 3
 """The radio buttons in one field. More options are shown as a menu, to keep the form short."""
-LONGEST_VALUE = 75
+MAX_OPTION_VALUE_LENGTH = 75
 """The characters in the value of an option (Slack's limit)."""

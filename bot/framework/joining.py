@@ -16,7 +16,7 @@ from bot.blocks import ButtonRow, Footnote, Select, make_button, make_select
 from bot.framework import drafts
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
-from bot.framework.signature import CHOSEN, THEN, get_signature
+from bot.framework.signature import JOIN_DRAFT_KEY, JOIN_UNSAVED_ARGUMENT, get_signature
 from bot.i18n import LazyText, Text
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.models.members import Group
@@ -24,14 +24,14 @@ from bot.ports import Draft, T
 from bot.rendering.phrases import format_participation_policy
 from bot.rendering.role_labels import capitalize_first, format_stakeholder
 
-JOIN: Final = "member join"
-_MOST: Final = 10
+JOIN_PATH: Final = "member join"
+_MAX_DEFERRED_DRAFTS: Final = 10
 """The number of commands that are kept for a person who is awaiting approval."""
-_DONE: Final = datetime(1970, 1, 1, tzinfo=UTC)
+_EXPIRED: Final = datetime(1970, 1, 1, tzinfo=UTC)
 """The time to save a draft with in order to expire it."""
 
 
-def way_in(tx: T, group_id: int, label: LazyText, **values: str) -> ButtonRow | Select:
+def render_join_control(tx: T, group_id: int, label: LazyText, **values: str) -> ButtonRow | Select:
     """Render a **Join** button or, if the group has stakeholder groups to choose from, a menu of them.
 
     Args:
@@ -40,14 +40,14 @@ def way_in(tx: T, group_id: int, label: LazyText, **values: str) -> ButtonRow | 
         label: The label of the menu.
         **values: Further arguments for the join command.
     """
-    stakeholders = tx.stakeholders_to_join(group_id)
+    stakeholders = tx.list_joinable_stakeholders(group_id)
     if not stakeholders:
-        return ButtonRow((make_button(Text("Join"), JOIN, group_id, **values),))
+        return ButtonRow((make_button(Text("Join"), JOIN_PATH, group_id, **values),))
     options = (
         (format_stakeholder(capitalize_first(name)), str(stakeholder_id))
         for stakeholder_id, name in stakeholders
     )
-    return make_select(label, JOIN, group_id, "stakeholder", options, **values)
+    return make_select(label, JOIN_PATH, group_id, "stakeholder", options, **values)
 
 
 def render_participation_policy(group: Group) -> tuple[Footnote, ...]:
@@ -59,49 +59,49 @@ def render_participation_policy(group: Group) -> tuple[Footnote, ...]:
     return (Footnote(format_participation_policy(group.terms)),) if group.terms else ()
 
 
-def go_on(ctx: CommandContext[T]) -> Reply | None:
+def resume_after_join(ctx: CommandContext[T]) -> Reply | None:
     """Execute the command that the caller attempted before they joined.
 
     Returns:
         Its reply, or None if there is no such command or its draft has expired.
     """
-    key = ctx.request.given.get(THEN, "")
-    draft = ctx.tx.draft(key, str(ctx.account), ctx.now) if key else None
+    key = ctx.request.arguments.get(JOIN_DRAFT_KEY, "")
+    draft = ctx.tx.find_draft(key, str(ctx.account), ctx.now) if key else None
     if draft is None:
         return None
-    secret_params = drafts.secrets_of(get_signature(ctx.registry.commands[draft.path].command))
-    secret = ctx.request.given.get(CHOSEN)
+    secret_params = drafts.list_secret_params(get_signature(ctx.registry.commands[draft.path].command))
+    secret = ctx.request.arguments.get(JOIN_UNSAVED_ARGUMENT)
     arguments = dict.fromkeys(secret_params, secret) if secret else {}
-    return _resume(ctx, replace(ctx.request, given=arguments), draft, key)
+    return _resume_draft(ctx, replace(ctx.request, arguments=arguments), draft, key)
 
 
-def wait(ctx: CommandContext[T]) -> LazyText | None:
+def defer_until_approved(ctx: CommandContext[T]) -> LazyText | None:
     """Keep the command that the caller attempted, so that it runs when a coordinator approves them.
 
     Returns:
         The notice for the caller, or None if nothing was kept: there is no draft, the command has a secret
             argument, or too many are kept already.
     """
-    draft = ctx.tx.draft(ctx.request.given.get(THEN, ""), str(ctx.account), ctx.now)
-    if draft is None or CHOSEN in ctx.request.given or not defer_draft(ctx, draft):
+    draft = ctx.tx.find_draft(ctx.request.arguments.get(JOIN_DRAFT_KEY, ""), str(ctx.account), ctx.now)
+    if draft is None or JOIN_UNSAVED_ARGUMENT in ctx.request.arguments or not defer_draft(ctx, draft):
         return None
     return ctx.registry.commands[draft.path].join_prompt.deferral
 
 
 def defer_draft(ctx: CommandContext[T], draft: Draft) -> bool:
     """Keep a draft until the caller is approved, and return whether there was room for it."""
-    for key in _keys(ctx, ctx.account):
-        if ctx.tx.draft(key, draft.account, ctx.now) is None:
-            ctx.tx.keep_draft(key, draft, draft.at or ctx.now)
+    for key in _list_deferred_keys(ctx, ctx.account):
+        if ctx.tx.find_draft(key, draft.account, ctx.now) is None:
+            ctx.tx.save_draft(key, draft, draft.saved_at or ctx.now)
             return True
     return False
 
 
-def _keys(ctx: CommandContext[T], account: AccountRef) -> list[str]:
-    return [f"join {account} {ctx.group.id} {number}" for number in range(_MOST)]
+def _list_deferred_keys(ctx: CommandContext[T], account: AccountRef) -> list[str]:
+    return [f"join {account} {ctx.group.id} {number}" for number in range(_MAX_DEFERRED_DRAFTS)]
 
 
-def let_in(ctx: CommandContext[T], accounts: Iterable[AccountRef]) -> None:
+def run_deferred_commands(ctx: CommandContext[T], accounts: Iterable[AccountRef]) -> None:
     """Execute the unexpired commands that a newly approved member attempted from any of their accounts.
 
     Args:
@@ -110,13 +110,13 @@ def let_in(ctx: CommandContext[T], accounts: Iterable[AccountRef]) -> None:
     """
     for account in accounts:
         channel = ChannelRef.private(account)
-        request = Request(ctx.request.id, account, channel, RequestSource.FORM, known=PlatformInfo())
-        for key in _keys(ctx, account):
-            draft = ctx.tx.draft(key, str(account), ctx.now)
+        request = Request(ctx.request.id, account, channel, RequestSource.FORM, platform_info=PlatformInfo())
+        for key in _list_deferred_keys(ctx, account):
+            draft = ctx.tx.find_draft(key, str(account), ctx.now)
             if draft is None:
                 break
-            ctx.tx.keep_draft(key, draft, _DONE)
-            _resume(replace(ctx, request=request), request, draft, key)
+            ctx.tx.save_draft(key, draft, _EXPIRED)
+            _resume_draft(replace(ctx, request=request), request, draft, key)
 
 
 def is_first_action(ctx: CommandContext[T], command: type[Command]) -> bool:
@@ -126,6 +126,6 @@ def is_first_action(ctx: CommandContext[T], command: type[Command]) -> bool:
     return ctx.membership_or_none is None or ctx.membership.added_by != 0
 
 
-def _resume(ctx: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:
+def _resume_draft(ctx: CommandContext[T], request: Request, draft: Draft, key: str) -> Reply:
     assert ctx.executor is not None
     return ctx.executor.resume_draft(ctx, request, draft, key)

@@ -22,12 +22,12 @@ class MemberDeactivated(Event):
 
 
 @frozen
-class PersonSeen(Event):
+class MemberStatusReported(Event):
     """The event that a request may show that its caller has returned, or has gained or lost a platform role."""
 
 
 @frozen
-class ProfileSeen(Event):
+class ProfileReported(Event):
     """The event that a request reports a new name, language or time zone for an account."""
 
     account: AccountRef
@@ -37,7 +37,7 @@ class ProfileSeen(Event):
 class RolesCounted(Event):
     """The event that the platform has reported how many people have the group's mapped roles."""
 
-    last_at: datetime
+    previous_count_at: datetime
     """The time of the previous count."""
 
 
@@ -58,7 +58,7 @@ class RoleMappingAdded(Event):
     role: UserGroup
     stakeholder: str
     """The stakeholder group that its holders represent, or "" for none."""
-    part: Role = Role.MEMBER
+    group_role: Role = Role.MEMBER
     """The role in the group that its holders get."""
 
 

@@ -11,7 +11,7 @@ from bot.framework import outage_summary
 from bot.framework.context import MessageContext
 from bot.framework.registry import Registry
 from bot.models.interactions import MessageContent
-from bot.ports import MISSED, OutboxMessage, T
+from bot.ports import OUTAGE_SUMMARY_KIND, OutboxMessage, T
 
 CARD_EDIT_INTERVAL: Final = timedelta(seconds=3)
 """The shortest time between two edits of a card."""
@@ -24,17 +24,21 @@ def render_message(
     context = MessageContext(
         tx=tx, now=now, subject=message.subject, address=message.address, registry=registry
     )
-    message_type = None if message.kind == MISSED else registry.messages[message.kind]
+    message_type = None if message.kind == OUTAGE_SUMMARY_KIND else registry.messages[message.kind]
     if ChannelRef.parse(message.address).is_mailing_list and (
-        (message_type and not message_type.on_lists) or tx.is_list_paused(message.address, now)
+        (message_type and not message_type.to_mailing_lists) or tx.is_list_paused(message.address, now)
     ):
         return None
-    content = message_type.view(context) if message_type else outage_summary.listed(context)
+    content = message_type.render(context) if message_type else outage_summary.render_outage_summary(context)
     if content is None:
         return None
-    if message.posted is None and not content.thread and not (message_type and message_type.begins):
-        parent_thread = content.answers.channel.thread if content.answers else ""
-        content = replace(content, thread=parent_thread or tx.post_of_page(message.address))
+    if (
+        message.message_ref is None
+        and not content.thread
+        and not (message_type and message_type.starts_thread)
+    ):
+        parent_thread = content.reply_to.channel.thread if content.reply_to else ""
+        content = replace(content, thread=parent_thread or tx.get_pinned_thread(message.address))
     return replace(
-        content, blocks=registry.offered(tx, content.blocks), reader=replace(content.reader, now=now)
+        content, blocks=registry.filter_buttons(tx, content.blocks), locale=replace(content.locale, now=now)
     )

@@ -11,17 +11,17 @@ from bot.blocks import Button
 from bot.i18n import Text
 from bot.models.interactions import Request
 
-MORE: Final = "more"
+SHOW_MORE_PATH: Final = "more"
 """The path of the buttons that show another page."""
 
 
-def wanted_page(request: Request) -> int:
+def get_requested_page(request: Request) -> int:
     """Return the page number on a pagination button, counted from 1, or 1 for any other request."""
-    page = request.given.get("page", "") if request.path == MORE else ""
+    page = request.arguments.get("page", "") if request.path == SHOW_MORE_PATH else ""
     return max(int(page), 1) if page.isdecimal() and len(page) < 4 else 1
 
 
-def page_buttons(draft: str, page: int, pages: int) -> tuple[Button, ...]:
+def make_pagination_buttons(draft_key: str, page: int, page_count: int) -> tuple[Button, ...]:
     """Make the buttons for the previous and the next page, where those exist.
 
     Args:
@@ -31,12 +31,12 @@ def page_buttons(draft: str, page: int, pages: int) -> tuple[Button, ...]:
     """
     buttons = []
     if page > 1:
-        buttons.append(_to_page(Text("Back"), draft, page - 1))
-    if page < pages:
-        label = Text("Show more ({page} of {pages})", page=page + 1, pages=pages)
-        buttons.append(_to_page(label, draft, page + 1))
+        buttons.append(_make_page_button(Text("Back"), draft_key, page - 1))
+    if page < page_count:
+        label = Text("Show more ({page} of {pages})", page=page + 1, pages=page_count)
+        buttons.append(_make_page_button(label, draft_key, page + 1))
     return tuple(buttons)
 
 
-def _to_page(label: Text, draft: str, page: int) -> Button:
-    return Button(label, MORE, (("draft", draft), ("page", str(page))))
+def _make_page_button(label: Text, draft_key: str, page: int) -> Button:
+    return Button(label, SHOW_MORE_PATH, (("draft", draft_key), ("page", str(page))))

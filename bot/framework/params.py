@@ -11,7 +11,7 @@ from bot.dates import DayBoundary
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.catalog import fold_text
-from bot.i18n.input_words import meanings, normalize_input, to_english_keywords
+from bot.i18n.input_words import get_folded_translations, normalize_input, to_english_keywords
 
 
 class Syntax(Enum):
@@ -65,7 +65,7 @@ class TextParam(BaseParam):
     """One line of text. The value is a string of at most `max_length` characters."""
 
     max_length: int = 300
-    keep: bool = True
+    save_in_draft: bool = True
     """Set this to False if the value may be secret. It is then never stored in a draft."""
 
 
@@ -74,7 +74,7 @@ class LongTextParam(BaseParam):
     """Multi-line text. The value is a string of at most `max_length` characters."""
 
     max_length: int = 4000
-    stored: Callable[[str], str] = str
+    redact: Callable[[str], str] = str
     """Returns the part of the text that a draft may store. The default keeps all of it."""
 
 
@@ -85,7 +85,7 @@ class ListParam(BaseParam):
     max_items: int = 20
     max_length: int = 100
     """The maximum length of one item, in characters."""
-    roles: bool = False
+    allow_user_groups: bool = False
     """Whether the platform's roles and user groups are accepted as items: `@delegates`."""
 
 
@@ -109,18 +109,18 @@ class ChoiceParam(BaseParam):
     aliases: tuple[tuple[StrEnum, str], ...] = ()
     """Other accepted words for a choice, separated by ", ": in lower case, without accents or hyphens."""
     multiple: bool = False
-    usual: Text | None = None
+    default_label: Text | None = None
     """The label of a first menu entry that leaves the argument out. Users may also type `usual`."""
 
-    def meant(self, typed: str) -> StrEnum | None:
+    def find_choice(self, text: str) -> StrEnum | None:
         """Return the choice that a word means in any active language, or None if it means none.
 
         Case, accents, spaces and hyphens are ignored.
         """
-        normalized = _plain(typed.removeprefix("@"))
+        normalized = _normalize_choice(text.removeprefix("@"))
         for word in (normalized, *to_english_keywords(normalized)):
             for member in self.choices:
-                if _plain(member.value) == word:
+                if _normalize_choice(member.value) == word:
                     return member
             for member, words in self.aliases:
                 if word in words.split(", "):
@@ -128,11 +128,11 @@ class ChoiceParam(BaseParam):
         english = [(member, label.source, label.context) for member, label in self.labels]
         english += [(member, member.value.replace("-", " ").capitalize(), "") for member in self.choices]
         english += [(member, word, "") for member, words in self.aliases for word in words.split(", ")]
-        folded = fold_text(normalize_input(typed))
-        return next((member for member, *words in english if folded in meanings(*words)), None)
+        folded = fold_text(normalize_input(text))
+        return next((member for member, *words in english if folded in get_folded_translations(*words)), None)
 
 
-def _plain(word: str) -> str:
+def _normalize_choice(word: str) -> str:
     return normalize_input(word).replace("_", " ").replace("-", " ")
 
 
@@ -140,7 +140,7 @@ def _plain(word: str) -> str:
 class BoolParam(BaseParam):
     """Yes or no. The value is a bool."""
 
-    tick: Text | None = None
+    checkbox_label: Text | None = None
     """Shows it in a form as a checkbox with this text. Checkboxes with the same `label` share a field."""
 
 
@@ -156,26 +156,26 @@ class DurationParam(BaseParam):
 class DateTimeParam(BaseParam):
     """A date or time in natural language, read in the caller's time zone. The value is a datetime in UTC."""
 
-    after: str = ""
+    start_param: str = ""
     """For the end of a range, the parameter for its start: `since:monday until:friday` ends on the next Friday."""
-    moves: str = ""
+    reschedules: str = ""
     """The attribute of the command's entity that holds the date being changed.
 
     Omitted parts keep their value: "15:00" keeps the day, and "one hour later" counts from that date
     (`bot.dates.rescheduling`).
     """
-    purpose: DayBoundary = DayBoundary.END
+    boundary: DayBoundary = DayBoundary.END
     """Which end of a day, week or morning is meant: the end for a deadline, the start for a reminder."""
-    day: bool = False
+    date_only: bool = False
     """Whether a form asks for a day without a time."""
-    lasts: DurationParam | None = None
+    duration: DurationParam | None = None
     """Also accepts a duration within these limits ("14:00-15:30") and a recurrence. The value is then a `Schedule`.
 
     An entity that is rescheduled must have its current duration as an attribute, in minutes.
     """
     multiple: bool = False
     """With `duration`: whether several times are accepted. The value is then a tuple."""
-    no_end: Text | None = None
+    no_end_error: Text | None = None
     """The error message for "never" and "when everybody has voted"."""
 
 
@@ -185,11 +185,11 @@ class PersonParam(BaseParam):
 
     multiple: bool = False
     """Also accepts several people, as a tuple, or a user group of the platform, as a `UserGroup`."""
-    nobody: bool = False
+    allow_nobody: bool = False
     """Also accepts "nobody", as None."""
-    role: bool = False
+    allow_user_group: bool = False
     """Also accepts a user group or role of the platform, as a `UserGroup`."""
-    guests: bool = False
+    allow_guests: bool = False
     """Also accepts unknown names, as a `PersonRef` with only a name. With `multiple`, the value is always a tuple."""
 
 
@@ -214,7 +214,7 @@ class EntityParam(BaseParam):
     """The `Lookup.kind` of the entity."""
     multiple: bool = False
     """Whether several entities are accepted. The value is then a tuple."""
-    letter: str = ""
+    id_prefix: str = ""
     """If set, only ids with this letter are accepted without the parameter's name: `action "Draft it" D-1.7`."""
 
 
@@ -240,4 +240,4 @@ class PersonRef:
     name: str
     account: AccountRef | None = None
     person_id: int | None = None
-    seat_id: int | None = None
+    membership_id: int | None = None

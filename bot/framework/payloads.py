@@ -10,22 +10,22 @@ import re
 from collections.abc import Iterable
 from urllib.parse import quote, unquote
 
-from bot.framework.signature import UNDO
+from bot.framework.signature import UNDO_FLAG
 from bot.models.interactions import Request, RequestSource
 
 KEY_MARK = "\x1f"
 """The prefix of an entity's key in a draft. It cannot be typed, because control characters are rejected."""
-MOST = 100
+MAX_PAYLOAD_LENGTH = 100
 """Discord's limit for a custom id, the lowest of all platforms."""
 _VERSION = "1"
-_PLAIN = re.compile(r"[A-Za-z0-9_-]*").fullmatch
+_is_plain = re.compile(r"[A-Za-z0-9_-]*").fullmatch
 
 
 class PayloadTooLongError(ValueError):
     """The error for a button whose payload exceeds the limit, which is a programming error."""
 
 
-def encode_payload(path: str, values: Iterable[tuple[str, str]], picked: str = "") -> str:
+def encode_payload(path: str, values: Iterable[tuple[str, str]], select_param: str = "") -> str:
     """Encode a command and its arguments as the payload of a button or a select menu.
 
     Args:
@@ -36,19 +36,19 @@ def encode_payload(path: str, values: Iterable[tuple[str, str]], picked: str = "
     Raises:
         PayloadTooLongError: The result would exceed `MAX_PAYLOAD_LENGTH`.
     """
-    pairs = [f"{name}={value if _PLAIN(value) else _escaped(value)}" for name, value in values]
-    payload = "~".join([_VERSION, path.replace(" ", "."), *pairs, *([picked] if picked else ())])
-    if len(payload) > MOST:
+    pairs = [f"{name}={value if _is_plain(value) else _escape_value(value)}" for name, value in values]
+    payload = "~".join([_VERSION, path.replace(" ", "."), *pairs, *([select_param] if select_param else ())])
+    if len(payload) > MAX_PAYLOAD_LENGTH:
         raise PayloadTooLongError(f"{len(payload)} characters: {payload[:120]}")
     return payload
 
 
-def _escaped(value: str) -> str:
+def _escape_value(value: str) -> str:
     # `quote` leaves the separator `~` alone, because it is an unreserved character in URLs.
     return quote(value, safe=" @").replace("~", "%7E")
 
 
-def decode_payload(token: str) -> tuple[str, dict[str, str]]:
+def decode_payload(payload: str) -> tuple[str, dict[str, str]]:
     """Decode a button's payload.
 
     Returns:
@@ -57,9 +57,9 @@ def decode_payload(token: str) -> tuple[str, dict[str, str]]:
     Raises:
         ValueError: The payload was not produced by `encode_payload`.
     """
-    version, _, rest = token.partition("~")
+    version, _, rest = payload.partition("~")
     path, *pairs = rest.split("~")
-    if version != _VERSION or len(token) > MOST or not path:
+    if version != _VERSION or len(payload) > MAX_PAYLOAD_LENGTH or not path:
         raise ValueError("not a token of ours")
     arguments: dict[str, str] = {}
     for pair in pairs:
@@ -70,7 +70,7 @@ def decode_payload(token: str) -> tuple[str, dict[str, str]]:
     return path.replace(".", " "), arguments
 
 
-def decode_selection(token: str, value: str) -> tuple[str, dict[str, str]]:
+def decode_selection(payload: str, value: str) -> tuple[str, dict[str, str]]:
     """Decode a select menu's payload, and add the picked value to its arguments.
 
     Returns:
@@ -79,13 +79,13 @@ def decode_selection(token: str, value: str) -> tuple[str, dict[str, str]]:
     Raises:
         ValueError: The payload was not produced by `encode_payload` for a select menu.
     """
-    button_payload, _, param = token.rpartition("~")
+    button_payload, _, param = payload.rpartition("~")
     path, arguments = decode_payload(button_payload)
-    if len(token) > MOST or not param.isidentifier() or param in arguments:
+    if len(payload) > MAX_PAYLOAD_LENGTH or not param.isidentifier() or param in arguments:
         raise ValueError("not a token of ours")
     return path, {**arguments, param: value}
 
 
 def is_undo(request: Request) -> bool:
     """Return whether a request comes from an **Undo** button."""
-    return request.source is RequestSource.PRESS and UNDO in request.given
+    return request.source is RequestSource.CLICK and UNDO_FLAG in request.arguments

@@ -9,39 +9,44 @@ from bot.addresses import AccountRef
 from bot.blocks import Button
 from bot.errors import CommandError, MembershipRequiredError, permission_denied
 from bot.framework import hooks
-from bot.framework.buttons import page_link
+from bot.framework.buttons import make_page_link
 from bot.framework.commands import Command, Menu, NewMenuItem, Permission, Scope
 from bot.framework.context import CommandContext
-from bot.framework.error_replies import no_group_error, role_needed, unknown_command_error, way_out
-from bot.framework.signature import GROUP, CommandSignature, get_signature
+from bot.framework.error_replies import (
+    explain_required_role,
+    make_remedy_buttons,
+    no_group_error,
+    unknown_command_error,
+)
+from bot.framework.signature import GROUP_PARAM, CommandSignature, get_signature
 from bot.i18n import Code, RelativeTime, Text, join_and
 from bot.models.auth import REVERT_PERIOD, AuthLevel
 from bot.models.calendar_event import CalendarEvent
 from bot.models.interactions import SystemActor
 from bot.models.members import Group, GroupStatus, JoinPolicy, Role
 from bot.ports import T
-from bot.rendering.role_labels import gone_words
+from bot.rendering.role_labels import format_deactivation_notice
 
-_LEAST = {
+_MIN_ROLES = {
     Permission.MEMBER: Role.MEMBER,
     Permission.FACILITATOR: Role.FACILITATOR,
     Permission.COORDINATOR: Role.COORDINATOR,
 }
 
 
-_WITHOUT_ROLE = ("member leave", "member replace", "poll vote")
+_PATHS_AFTER_ROLE_LOSS = ("member leave", "member replace", "poll vote")
 """Commands that remain after the loss of a platform role: leaving, and votes on an office, which check their roll."""
-NOT_LET_IN = Text("A coordinator has not let you in yet.")
+AWAITING_APPROVAL = Text("A coordinator has not let you in yet.")
 
 
-def can_see(right: Permission, who: AccountRef | SystemActor) -> bool:
+def can_see_command(permission: Permission, actor: AccountRef | SystemActor) -> bool:
     """Return whether an actor may know that a command with this permission exists."""
-    return right.of_people or who is SystemActor.PLACE
+    return permission.is_for_users or actor is SystemActor.PLATFORM
 
 
-def only_roles(ctx: CommandContext[T]) -> CommandError:
+def platform_role_required_error(ctx: CommandContext[T]) -> CommandError:
     """Make the error for a caller who has none of the platform roles that confer a vote."""
-    roles = ctx.tx.voting_roles(ctx.group.id)
+    roles = ctx.tx.list_voting_role_names(ctx.group.id)
     return permission_denied(Text("Only {roles} can vote here.", roles=join_and(*roles)))
 
 
@@ -52,38 +57,40 @@ def membership_required_error(ctx: CommandContext[T], command: type[Command]) ->
         A `MembershipRequiredError` if they can join or are awaiting approval. A plain `CommandError` if
             they are deactivated, or if membership depends on a platform role.
     """
-    if ctx.person.waits:
-        return MembershipRequiredError(NOT_LET_IN)
-    if ctx.person.gone:
-        return permission_denied(gone_words(ctx.group.name, lost_role=ctx.person.lost_role))
-    if ctx.group.joining is JoinPolicy.ROLES:
-        return only_roles(ctx)
-    join_buttons = way_out(ctx, Text("Join"), "member join", ("group", str(ctx.group.id)))
-    return MembershipRequiredError(ctx.registry.commands[command.path].join_prompt.refusal, *join_buttons)
+    if ctx.person_id.is_pending:
+        return MembershipRequiredError(AWAITING_APPROVAL)
+    if ctx.person_id.is_deactivated:
+        return permission_denied(
+            format_deactivation_notice(ctx.group.name, lost_role=ctx.person_id.lost_role)
+        )
+    if ctx.group.join_policy is JoinPolicy.ROLES:
+        return platform_role_required_error(ctx)
+    join_buttons = make_remedy_buttons(ctx, Text("Join"), "member join", ("group", str(ctx.group.id)))
+    return MembershipRequiredError(ctx.registry.commands[command.path].join_prompt.reason, *join_buttons)
 
 
-def can_use(ctx: CommandContext[T], spec: CommandSignature) -> bool:
+def can_use_command(ctx: CommandContext[T], signature: CommandSignature) -> bool:
     """Return whether the caller passes `require_permission` for a command, so that it may be offered to them."""
     try:
-        require_permission(ctx, spec, {})
+        require_permission(ctx, signature, {})
     except CommandError:
         return False
     return True
 
 
-def in_menu(ctx: CommandContext[T], menu: Menu) -> tuple[Button, ...]:
+def list_menu_buttons(ctx: CommandContext[T], menu: Menu) -> tuple[Button, ...]:
     """List a button for each command in a menu that the caller may use."""
     group_values = (("group", str(ctx.group_or_none.id)),) if ctx.group_or_none else ()
     buttons = []
     for handler in ctx.registry.commands.values():
         command, signature = handler.command, get_signature(handler.command)
-        if (item := command.find_menu_item(menu)) and can_use(ctx, signature):
-            values = group_values if GROUP in signature.by_name else ()
+        if (item := command.find_menu_item(menu)) and can_use_command(ctx, signature):
+            values = group_values if GROUP_PARAM in signature.by_name else ()
             buttons.append(Button(item.label or command.title or command.description, command.path, values))
     return tuple(buttons)
 
 
-def to_begin(ctx: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
+def list_new_menu_items(ctx: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
     """List the entries of the **New** menu that the caller may use. Non-members get none.
 
     Returns:
@@ -94,7 +101,7 @@ def to_begin(ctx: CommandContext[T]) -> list[tuple[str, NewMenuItem]]:
         (command.path, item)
         for command in commands
         for item in command.list_entry_points(NewMenuItem)
-        if can_use(ctx, get_signature(command))
+        if can_use_command(ctx, get_signature(command))
     )
     return sorted(entries, key=lambda entry: entry[1].order)
 
@@ -105,14 +112,25 @@ def can_read_pages(ctx: CommandContext[T]) -> bool:
     return ctx.membership_or_none is not None or (since is not None and since <= ctx.now)
 
 
-def _must_have_come_in(ctx: CommandContext[T], command: type[Command]) -> None:
+def _require_not_excluded(ctx: CommandContext[T], command: type[Command]) -> None:
     """Refuse deactivated callers and those awaiting approval, unless they read in the channel or what is public."""
-    person = ctx.person
-    reads_in_channel = command.read_only and ctx.request.known.is_here and not ctx.request.channel.is_private
-    if person.gone and not reads_in_channel and not (person.lost_role and command.path in _WITHOUT_ROLE):
-        raise permission_denied(gone_words(ctx.group.name, lost_role=person.lost_role))
-    if ctx.person.waits and command.read_only and ctx.request.channel.is_private and not can_read_pages(ctx):
-        raise permission_denied(NOT_LET_IN)
+    person = ctx.person_id
+    reads_in_channel = (
+        command.read_only and ctx.request.platform_info.is_present and not ctx.request.channel.is_private
+    )
+    if (
+        person.is_deactivated
+        and not reads_in_channel
+        and not (person.lost_role and command.path in _PATHS_AFTER_ROLE_LOSS)
+    ):
+        raise permission_denied(format_deactivation_notice(ctx.group.name, lost_role=person.lost_role))
+    if (
+        ctx.person_id.is_pending
+        and command.read_only
+        and ctx.request.channel.is_private
+        and not can_read_pages(ctx)
+    ):
+        raise permission_denied(AWAITING_APPROVAL)
 
 
 def _get_min_auth(command: type[Command]) -> AuthLevel:
@@ -123,18 +141,18 @@ def _get_min_auth(command: type[Command]) -> AuthLevel:
     return max(command.min_auth, AuthLevel.LINK if is_privileged else AuthLevel.WRITE_TOKEN)
 
 
-def require_auth(ctx: CommandContext[T], needed: AuthLevel) -> None:
+def require_auth(ctx: CommandContext[T], min_level: AuthLevel) -> None:
     """Check that the caller's credential is at least as strong as `min_level`.
 
     Raises:
         CommandError: It is weaker, or `VERIFIED` is needed while a change of the account's address can be reversed.
     """
     # The account can lower the level only to DELEGATED, so votes are spared its query.
-    level = ctx.auth if needed > AuthLevel.DELEGATED else ctx.request.known.auth
-    if level < needed:
-        raise permission_denied(_explain_auth(level, needed))
+    level = ctx.auth if min_level > AuthLevel.DELEGATED else ctx.request.platform_info.auth
+    if level < min_level:
+        raise permission_denied(_explain_auth(level, min_level))
     # Otherwise a thief could move the account to their own mailbox, and sign in from there.
-    if needed is AuthLevel.VERIFIED and (changed_at := ctx.tx.find_email_changed_at(ctx.account, ctx.now)):
+    if min_level is AuthLevel.VERIFIED and (changed_at := ctx.tx.find_email_changed_at(ctx.account, ctx.now)):
         text = Text(
             "Your email address was changed recently, and the change can still be reversed. Try again after {when}.",
             when=RelativeTime(changed_at + REVERT_PERIOD),
@@ -142,9 +160,9 @@ def require_auth(ctx: CommandContext[T], needed: AuthLevel) -> None:
         raise permission_denied(text)
 
 
-def _explain_auth(level: AuthLevel, needed: AuthLevel) -> Text:
+def _explain_auth(level: AuthLevel, min_level: AuthLevel) -> Text:
     match level:
-        case AuthLevel.READ_TOKEN if needed is AuthLevel.WRITE_TOKEN:
+        case AuthLevel.READ_TOKEN if min_level is AuthLevel.WRITE_TOKEN:
             return Text(
                 "This token can only read. To make changes, create a token with {scope}.",
                 scope=Code("scope:write"),
@@ -159,11 +177,13 @@ def _explain_auth(level: AuthLevel, needed: AuthLevel) -> Text:
         case _:
             return Text(
                 "This needs a new sign-in link, because our other emails can be forwarded. {link}, then try again.",
-                link=page_link(Text("Get your link"), "in"),
+                link=make_page_link(Text("Get your link"), "in"),
             )
 
 
-def require_permission(ctx: CommandContext[T], spec: CommandSignature, given: Mapping[str, str]) -> None:
+def require_permission(
+    ctx: CommandContext[T], signature: CommandSignature, arguments: Mapping[str, str]
+) -> None:
     """Check that the caller may use a command in the context's group.
 
     Args:
@@ -176,26 +196,26 @@ def require_permission(ctx: CommandContext[T], spec: CommandSignature, given: Ma
         CommandError: The command is hidden from the caller, their credential or role is insufficient, no
             group could be determined, or the command would change a closed group.
     """
-    command = spec.command
-    if not can_see(command.permission, ctx.request.actor):
-        raise unknown_command_error(spec.path)
+    command = signature.command
+    if not can_see_command(command.permission, ctx.request.actor):
+        raise unknown_command_error(signature.path)
     require_auth(ctx, _get_min_auth(command))
     if ctx.is_public:
         is_hidden = command.scope is Scope.GROUP and not can_read_pages(ctx)
-        if not command.list_pages() or (is_hidden and not ctx.registry.permits(ctx, spec.path)):
-            raise unknown_command_error(spec.path)
+        if not command.list_pages() or (is_hidden and not ctx.registry.is_granted(ctx, signature.path)):
+            raise unknown_command_error(signature.path)
         return
-    if command.permission is Permission.PLACE:
+    if command.permission is Permission.PLATFORM:
         return
     if command.scope not in (Scope.GROUP, Scope.OWN):
         return
     if ctx.group_or_none is None:
-        group_name = given.get(GROUP, "")
+        group_name = arguments.get(GROUP_PARAM, "")
         if command.scope is Scope.OWN and ctx.request.channel.is_private and not group_name:
             return  # The command concerns all of the caller's groups.
         raise no_group_error(ctx, group_name)
-    _must_have_come_in(ctx, command)
-    if ctx.group.stage is GroupStatus.CLOSED and not command.read_only:
+    _require_not_excluded(ctx, command)
+    if ctx.group.status is GroupStatus.CLOSED and not command.read_only:
         raise CommandError(
             Text(
                 "{group} is closed. You can still read its record: {record}",
@@ -205,17 +225,17 @@ def require_permission(ctx: CommandContext[T], spec: CommandSignature, given: Ma
         )
     if command.permission is Permission.ANYONE:
         return
-    membership, min_role = ctx.membership_or_none, _LEAST.get(command.permission)
-    if membership is not None and (min_role is None or membership.acts_as.rank >= min_role.rank):
+    membership, min_role = ctx.membership_or_none, _MIN_ROLES.get(command.permission)
+    if membership is not None and (min_role is None or membership.effective_role.rank >= min_role.rank):
         return
-    if ctx.registry.permits(ctx, spec.path):
+    if ctx.registry.is_granted(ctx, signature.path):
         return
     if membership is None or min_role is None:
         raise membership_required_error(ctx, command)
-    raise permission_denied(role_needed(ctx, min_role))
+    raise permission_denied(explain_required_role(ctx, min_role))
 
 
-def readable_dates(ctx: CommandContext[T]) -> tuple[Group, list[CalendarEvent]] | None:
+def find_readable_calendar(ctx: CommandContext[T]) -> tuple[Group, list[CalendarEvent]] | None:
     """Return the context's group and the calendar events that the caller may see.
 
     Returns:
@@ -224,10 +244,10 @@ def readable_dates(ctx: CommandContext[T]) -> tuple[Group, list[CalendarEvent]] 
     group = ctx.group_or_none
     if group is None or not can_read_pages(ctx):
         return None
-    since = ctx.begins
+    since = ctx.visible_since
     calendars = ctx.registry.get_hooks(hooks.calendar_events)
     events = (event for calendar in calendars for event in calendar(ctx.tx, group.id, since))
-    readable = [event for event in events if event.began >= since]
-    if ctx.is_outside:  # Outsiders must not get the link to a meeting.
-        readable = [replace(event, place="") for event in readable]
+    readable = [event for event in events if event.created_at >= since]
+    if ctx.is_outsider:  # Outsiders must not get the link to a meeting.
+        readable = [replace(event, location="") for event in readable]
     return group, readable

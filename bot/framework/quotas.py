@@ -23,23 +23,23 @@ class DailyQuota:
     """The number of times per day that a person may do something, by role."""
 
     member: int
-    new: int
+    new_member: int
     """The limit for non-members, and for members within `bot.models.members.NEW_MEMBER_PERIOD`."""
     facilitator: int
-    text: Callable[[int], LazyText]
+    format_error: Callable[[int], LazyText]
     """`(count)`: the error message for a caller who has reached the limit, including what to do next."""
-    kinds: tuple[str, ...] = ()
+    audit_kinds: tuple[str, ...] = ()
     """The kinds of audit entry that count towards the quota."""
 
-    def of(self, role: Role, *, is_new: bool) -> int:
+    def get_limit(self, role: Role, *, is_new: bool) -> int:
         """Return the daily limit for a role. `is_new` does not affect facilitators and coordinators."""
         if role.rank >= Role.FACILITATOR.rank:
             return self.facilitator
-        return self.new if is_new else self.member
+        return self.new_member if is_new else self.member
 
 
 def require_quota(
-    ctx: CommandContext[T], budget: DailyQuota, *buttons: Button, spent: int | None = None
+    ctx: CommandContext[T], quota: DailyQuota, *buttons: Button, used: int | None = None
 ) -> None:
     """Check that the caller has not used up a daily quota.
 
@@ -52,19 +52,21 @@ def require_quota(
     Raises:
         CommandError: The limit has been reached.
     """
-    if ctx.is_coordinator or not ctx.registry.has_budgets:
+    if ctx.is_coordinator or not ctx.registry.has_quotas:
         return
     membership = ctx.membership_or_none
     if membership is None:  # Non-members have the quota of a new member.
-        count, limit = spent or 0, budget.new
+        count, limit = used or 0, quota.new_member
     else:
-        logged, is_new = ctx.tx.done(ctx.group.id, membership, budget.kinds, get_quota_start(ctx), ctx.now)
-        count = logged if spent is None else spent
-        limit = budget.of(membership.acts_as, is_new=is_new)
+        logged, is_new = ctx.tx.count_recent_entries(
+            ctx.group.id, membership, quota.audit_kinds, get_quota_start(ctx), ctx.now
+        )
+        count = logged if used is None else used
+        limit = quota.get_limit(membership.effective_role, is_new=is_new)
     if count >= limit:
-        raise CommandError(budget.text(count), buttons=buttons)
+        raise CommandError(quota.format_error(count), buttons=buttons)
 
 
 def get_quota_start(ctx: CommandContext[T]) -> datetime:
     """Return the start of the current day in the group's time zone, from which quotas are counted."""
-    return start_of_day(ctx.now, ctx.group.zone)
+    return start_of_day(ctx.now, ctx.group.timezone)

@@ -9,7 +9,7 @@ from typing import Any, Generic, TypeVar
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Block, ButtonRow
 from bot.framework import hooks
-from bot.framework.buttons import without_refused_buttons
+from bot.framework.buttons import remove_closed_group_buttons
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.events import Event
@@ -25,7 +25,7 @@ from bot.system import generate_key
 V = TypeVar("V")
 
 
-def _by_name(pairs: Iterable[tuple[str, V]]) -> Mapping[str, V]:
+def _index_unique(pairs: Iterable[tuple[str, V]]) -> Mapping[str, V]:
     index: dict[str, V] = {}
     for name, value in pairs:
         if name in index:
@@ -52,32 +52,40 @@ class Registry(Generic[T]):
         features: tuple[Feature[T], ...],
         web: WebLinks | None = None,
         *,
-        has_budgets: bool = True,
-        forgets_after: timedelta | None = None,
+        has_quotas: bool = True,
+        retention_period: timedelta | None = None,
     ) -> None:
-        self.features, self.web, self.has_budgets = features, web, has_budgets
-        self.forgets_after = forgets_after
-        self.commands = _by_name(
+        self.features, self.web, self.has_quotas = features, web, has_quotas
+        self.retention_period = retention_period
+        self.commands = _index_unique(
             (handler.command.path, handler) for feature in features for handler in feature.commands
         )
-        self.jobs = _by_name((job.kind, job) for feature in features for job in feature.jobs)
-        self.entities = _by_name((lookup.kind, lookup) for feature in features for lookup in feature.entities)
-        self.messages = _by_name(
+        self.jobs = _index_unique((job.kind, job) for feature in features for job in feature.jobs)
+        self.entities = _index_unique(
+            (lookup.kind, lookup) for feature in features for lookup in feature.entities
+        )
+        self.messages = _index_unique(
             (message_type.kind, message_type) for feature in features for message_type in feature.messages
         )
-        self.letters = _by_name(
-            (lookup.letter.casefold(), (lookup.kind, feature.name))
+        self.id_prefixes = _index_unique(
+            (lookup.id_prefix.casefold(), (lookup.kind, feature.name))
             for feature in features
             for lookup in feature.entities
-            if lookup.letter
+            if lookup.id_prefix
         )
         """By the lower-case letter of a short id: the kind of entity, and the name of its feature."""
-        audit = _by_name(entry for feature in features for entry in feature.audit.items())
-        self.entries = {kind: text if isinstance(text, Text) else text.text for kind, text in audit.items()}
+        audit = _index_unique(entry for feature in features for entry in feature.audit.items())
+        self.audit_texts = {
+            kind: text if isinstance(text, Text) else text.text for kind, text in audit.items()
+        }
         """The description of each kind of audit entry."""
-        self.unnamed = frozenset(kind for kind, text in audit.items() if isinstance(text, AnonymousAuditText))
+        self.anonymous_audit_kinds = frozenset(
+            kind for kind, text in audit.items() if isinstance(text, AnonymousAuditText)
+        )
         """The kinds of audit entry that are shown without their actor's name."""
-        self.published = frozenset(kind for kind, text in audit.items() if isinstance(text, PublicAuditText))
+        self.public_audit_kinds = frozenset(
+            kind for kind, text in audit.items() if isinstance(text, PublicAuditText)
+        )
         """The kinds of audit entry that the public may read in full."""
         self._hooks: dict[hooks.ExtensionPoint[Any], list[Any]] = {}
         for hook in (hook for feature in features for hook in feature.hooks):
@@ -105,55 +113,57 @@ class Registry(Generic[T]):
         )
         return [text for text in results if text is not None]
 
-    def within(self, ctx: CommandContext[T], kind: str, record: Any) -> RelatedDetails:
+    def collect_related_details(self, ctx: CommandContext[T], kind: str, entity: Any) -> RelatedDetails:
         """Combine what all features add to the details of an entity of the given `Lookup.kind`."""
         details = [
-            lookup.within[kind](ctx, record) for lookup in self.entities.values() if kind in lookup.within
+            lookup.related_details[kind](ctx, entity)
+            for lookup in self.entities.values()
+            if kind in lookup.related_details
         ]
         return RelatedDetails(
             tuple(block for part in details for block in part.blocks),
             tuple(button for part in details for button in part.buttons),
-            tuple(button for part in details for button in part.manage),
-            tuple(block for part in details for block in part.first),
+            tuple(button for part in details for button in part.manage_buttons),
+            tuple(block for part in details for block in part.leading_blocks),
         )
 
-    def permits(self, ctx: CommandContext[T], path: str) -> bool:
+    def is_granted(self, ctx: CommandContext[T], path: str) -> bool:
         """Return whether the group's own rules let the caller use a command that their role does not allow."""
         return any(grants(ctx, path) for grants in self.get_hooks(hooks.permission_grant))
 
-    def waiting(self, ctx: CommandContext[T]) -> list[InboxItem]:
+    def list_inbox_items(self, ctx: CommandContext[T]) -> list[InboxItem]:
         """List the caller's pending items, most urgent first.
 
         Items are omitted if their buttons would change a closed group, or if the caller's membership in
         their group is awaiting approval or deactivated.
         """
-        if ctx.person.id is None:
+        if ctx.person_id.id is None:
             return []
         items = [
             item
-            for source in self._list_inbox_sources(ctx.tx, ctx.person.id)
+            for source in self._list_inbox_sources(ctx.tx, ctx.person_id.id)
             for list_items in source.functions
             for item in list_items(ctx)
-            if not item.buttons or self.offered(ctx.tx, (ButtonRow(item.buttons),), ctx.group_or_none)
+            if not item.buttons or self.filter_buttons(ctx.tx, (ButtonRow(item.buttons),), ctx.group_or_none)
         ]
-        if items and (inactive_ids := ctx.tx.waits_at(ctx.person.id)):
-            items = [item for item in items if item.group not in inactive_ids]
-        return sorted(items, key=lambda item: item.urgency)
+        if items and (inactive_ids := ctx.tx.list_inactive_group_ids(ctx.person_id.id)):
+            items = [item for item in items if item.group_id not in inactive_ids]
+        return sorted(items, key=lambda item: item.sort_key)
 
     def _list_inbox_sources(self, tx: T, person_id: int) -> list[hooks.InboxSource]:
         """Return the sources that may have items for a person. One query runs all their prechecks."""
-        results = iter(tx.any_found(self.inbox_prechecks, person_id) if self.inbox_prechecks else ())
+        results = iter(tx.run_inbox_queries(self.inbox_prechecks, person_id) if self.inbox_prechecks else ())
         return [
             source for source in self.get_hooks(hooks.inbox_source) if not source.precheck or next(results)
         ]
 
-    def waiting_for(
+    def list_inbox_items_for(
         self,
         tx: T,
-        at: datetime,
+        now: datetime,
         person: Person,
         account: AccountRef,
-        reader: UserLocale,
+        locale: UserLocale,
         group: Group | None,
     ) -> list[InboxItem]:
         """List a person's pending items outside a request, for a notification to them.
@@ -167,21 +177,23 @@ class Registry(Generic[T]):
             group: A group whose items need not name it, or None.
         """
         request = Request(
-            id="", actor=account, channel=ChannelRef.private(account), source=RequestSource.CLOCK
+            id="", actor=account, channel=ChannelRef.private(account), source=RequestSource.SCHEDULER
         )
         ctx = CommandContext(
             tx=tx,
-            now=at,
+            now=now,
             request=request,
-            person=person,
-            locale=reader,
+            person_id=person,
+            locale=locale,
             generate_key=generate_key,
             registry=self,
             group_or_none=group,
         )
-        return self.waiting(ctx)
+        return self.list_inbox_items(ctx)
 
-    def offered(self, tx: T, blocks: tuple[Block, ...], here: Group | None = None) -> tuple[Block, ...]:
+    def filter_buttons(
+        self, tx: T, blocks: tuple[Block, ...], loaded_group: Group | None = None
+    ) -> tuple[Block, ...]:
         """Remove the buttons that would be refused because their group is closed.
 
         Args:
@@ -192,22 +204,24 @@ class Registry(Generic[T]):
 
         def is_closed(group_id: int) -> bool:
             return (
-                here.stage is GroupStatus.CLOSED if here and here.id == group_id else tx.is_closed(group_id)
+                loaded_group.status is GroupStatus.CLOSED
+                if loaded_group and loaded_group.id == group_id
+                else tx.is_group_closed(group_id)
             )
 
-        return without_refused_buttons(blocks, self._command, is_closed)
+        return remove_closed_group_buttons(blocks, self._find_command, is_closed)
 
-    def shown_by(self, short: str) -> type[Command] | None:
+    def find_page_command(self, short_id: str) -> type[Command] | None:
         """Return the command that renders the web page for a short id such as D-14, or None if there is none."""
         return next(
             (
                 handler.command
                 for handler in self.commands.values()
-                if short[:2] in handler.command.list_pages()
+                if short_id[:2] in handler.command.list_pages()
             ),
             None,
         )
 
-    def _command(self, path: str) -> type[Command] | None:
+    def _find_command(self, path: str) -> type[Command] | None:
         handler = self.commands.get(path)
         return handler.command if handler else None

@@ -28,28 +28,30 @@ from bot.framework.params import (
 )
 from bot.i18n import Text
 from bot.i18n.catalog import fold_text
-from bot.i18n.input_words import cache_per_language, meanings, to_english_keywords
+from bot.i18n.input_words import cache_per_language, get_folded_translations, to_english_keywords
 
 # Parameters that the engine adds to a declaration.
-GROUP: Final = "group"
+GROUP_PARAM: Final = "group"
 """Selects the group, for every command that concerns one."""
-SURE: Final = "sure"
+SURE_PARAM: Final = "sure"
 """Skips the confirmation (`Command.confirm`). It never makes an inexact line run."""
 
 # Control values that buttons and drafts carry besides the arguments.
-WINDOW: Final = "window"
+OPEN_FORM_FLAG: Final = "window"
 """Opens the form although no argument is missing, as **Change settings** does."""
-INEXACT: Final = "inexact"
+INEXACT_FLAG: Final = "inexact"
 """The arguments come from an inexact line, and the user has not reviewed them yet."""
-UNBOUND: Final = "unbound"
+UNBOUND_WORDS: Final = "unbound"
 """The words of a line that no parameter took."""
-UNDO: Final = "undo"
+UNDO_FLAG: Final = "undo"
 """Marks an **Undo** button: there is no confirmation, and the reply begins with "Undone"."""
-THEN: Final = "then"
+JOIN_DRAFT_KEY: Final = "then"
 """On **Join**: the key of the draft to execute after joining (`bot.engine.auto_join`)."""
-CHOSEN: Final = "chosen"
+JOIN_UNSAVED_ARGUMENT: Final = "chosen"
 """On **Join**: an argument of that draft that is secret, and therefore not stored."""
-CONTROL_VALUES: Final = frozenset((WINDOW, INEXACT, UNBOUND, UNDO, THEN, CHOSEN))
+CONTROL_VALUES: Final = frozenset(
+    (OPEN_FORM_FLAG, INEXACT_FLAG, UNBOUND_WORDS, UNDO_FLAG, JOIN_DRAFT_KEY, JOIN_UNSAVED_ARGUMENT)
+)
 
 _DEFAULT_SYNTAX: Final[Mapping[type, Syntax]] = {
     TextParam: Syntax.TEXT,
@@ -64,7 +66,7 @@ _DEFAULT_SYNTAX: Final[Mapping[type, Syntax]] = {
     ChoiceParam: Syntax.CHOICE,
     BoolParam: Syntax.FLAG,
 }
-_UNTYPED: Final = frozenset((Syntax.TEXT, Syntax.LIST, Syntax.WORDS))
+_FREE_TEXT_SYNTAXES: Final = frozenset((Syntax.TEXT, Syntax.LIST, Syntax.WORDS))
 _MIN_SIMILARITY: Final = 0.7
 """How closely a mistyped name must resemble a parameter to be suggested, from 0 to 1 (difflib)."""
 
@@ -77,18 +79,18 @@ class Param:
     """The name that users type."""
     attribute: str
     """The field of the declaration, which may end in an underscore."""
-    kind: ParamType
+    type: ParamType
     required: bool
 
     @cached_property
     def syntax(self) -> Syntax:
         """How its value is written in a line."""
-        return self.kind.syntax or (Syntax.WORDS if self.kind.bare else _DEFAULT_SYNTAX[type(self.kind)])
+        return self.type.syntax or (Syntax.WORDS if self.type.bare else _DEFAULT_SYNTAX[type(self.type)])
 
     @cached_property
-    def is_typed(self) -> bool:
+    def is_recognizable(self) -> bool:
         """Whether its values can be told from other words, as a date or a mention can."""
-        return self.syntax not in _UNTYPED
+        return self.syntax not in _FREE_TEXT_SYNTAXES
 
     @cached_property
     def is_date(self) -> bool:
@@ -98,26 +100,26 @@ class Param:
     @cached_property
     def range_start(self) -> str:
         """The name of the first day's parameter if this one is the last day and accepts a whole range, or else ""."""
-        return self.kind.after if isinstance(self.kind, DateTimeParam) and self.required else ""
+        return self.type.start_param if isinstance(self.type, DateTimeParam) and self.required else ""
 
     @cached_property
     def needs_quotes(self) -> bool:
         """Whether arbitrary words would be saved as they are, so that their ends must be marked."""
-        if isinstance(self.kind, PersonParam):
-            return self.kind.guests
+        if isinstance(self.type, PersonParam):
+            return self.type.allow_guests
         return self.syntax in (Syntax.TEXT, Syntax.LIST)
 
     @cached_property
     def is_key(self) -> bool:
         """Whether buttons identify its value by a unique key."""
-        return isinstance(self.kind, EntityParam) or self.name == GROUP
+        return isinstance(self.type, EntityParam) or self.name == GROUP_PARAM
 
     @cached_property
     def takes_user_group(self) -> bool:
         """Whether it accepts a user group or role of the platform."""
-        if isinstance(self.kind, PersonParam):
-            return self.kind.multiple or self.kind.role
-        return isinstance(self.kind, ListParam) and self.kind.roles
+        if isinstance(self.type, PersonParam):
+            return self.type.multiple or self.type.allow_user_group
+        return isinstance(self.type, ListParam) and self.type.allow_user_groups
 
 
 @dataclass(eq=False, repr=False)
@@ -151,19 +153,20 @@ class CommandSignature:
     def resolution_order(self) -> Sequence[Param]:
         """The declared parameters, with the end of a date range last because it depends on the start."""
         return sorted(
-            self.declared, key=lambda param: isinstance(param.kind, DateTimeParam) and bool(param.kind.after)
+            self.declared,
+            key=lambda param: isinstance(param.type, DateTimeParam) and bool(param.type.start_param),
         )
 
     @cached_property
     def entity_param(self) -> Param | None:
         """The parameter for the existing entity that the command is about, such as the poll of a vote."""
         first = next(iter(self.positional), None)
-        return first if first and isinstance(first.kind, EntityParam) else None
+        return first if first and isinstance(first.type, EntityParam) else None
 
     @cached_property
     def positional(self) -> Sequence[Param]:
         """The parameters that may be given without their name, with the required ones first."""
-        params = (param for param in self.declared if not (param.kind.hidden or param.kind.needs_name))
+        params = (param for param in self.declared if not (param.type.hidden or param.type.needs_name))
         return sorted(params, key=lambda param: not param.required)
 
     @cached_property
@@ -172,9 +175,9 @@ class CommandSignature:
 
         A bare text such as a vote may consist of any words, so beside it only ids are recognised.
         """
-        entities = [param for param in self.positional if isinstance(param.kind, EntityParam)]
+        entities = [param for param in self.positional if isinstance(param.type, EntityParam)]
         if any(
-            param.required and param.kind.bare and isinstance(param.kind, TextParam | LongTextParam)
+            param.required and param.type.bare and isinstance(param.type, TextParam | LongTextParam)
             for param in self.positional
         ):
             return entities
@@ -182,7 +185,7 @@ class CommandSignature:
             param
             for param in self.positional
             if (param.required and param in entities)
-            or (param.is_typed and (param.required or param.syntax is not Syntax.NUMBER))
+            or (param.is_recognizable and (param.required or param.syntax is not Syntax.NUMBER))
         ]
 
     @cached_property
@@ -193,8 +196,8 @@ class CommandSignature:
             (
                 param
                 for param in optional
-                if (not param.is_typed or param.syntax is Syntax.PEOPLE)
-                and not isinstance(param.kind, CustomParam | ChoiceParam)
+                if (not param.is_recognizable or param.syntax is Syntax.PEOPLE)
+                and not isinstance(param.type, CustomParam | ChoiceParam)
             ),
             None,
         )
@@ -212,7 +215,7 @@ class CommandSignature:
     @cached_property
     def has_table(self) -> bool:
         """Whether the command takes a pasted table, whose quotes belong to its cells."""
-        return any(isinstance(param.kind, LongTextParam) and param.kind.bare for param in self.params)
+        return any(isinstance(param.type, LongTextParam) and param.type.bare for param in self.params)
 
     def find_param(self, name: str) -> Param | None:
         """Return the parameter with this name in any active language: `closes` for the French `clôture`."""
@@ -258,17 +261,22 @@ def _make_signature(command: type[Command]) -> CommandSignature:
         required = field.default is MISSING and field.default_factory is MISSING
         declared.append(Param(field.name.rstrip("_"), field.name, param_types[0], required))
     params = [*declared]
-    if command.confirm.when and SURE not in hints:
+    if command.confirm.when and SURE_PARAM not in hints:
         params.append(
-            Param(SURE, SURE, BoolParam(description=Text("yes: do it without asking first")), required=False)
+            Param(
+                SURE_PARAM,
+                SURE_PARAM,
+                BoolParam(description=Text("yes: do it without asking first")),
+                required=False,
+            )
         )
     if command.scope is not Scope.NONE:
         group = TextParam(description=Text("the group, by name"), max_length=100, syntax=Syntax.NAME)
-        params.append(Param(GROUP, GROUP, group, required=False))
+        params.append(Param(GROUP_PARAM, GROUP_PARAM, group, required=False))
     return CommandSignature(command, tuple(declared), tuple(params))
 
 
 @cache_per_language(1024)
 def _translate_names(names: tuple[str, ...]) -> Mapping[str, str]:
     """Map the normalised translations of parameter names to the English names."""
-    return {label[:-1]: name for name in reversed(names) for label in meanings(f"{name}:")}
+    return {label[:-1]: name for name in reversed(names) for label in get_folded_translations(f"{name}:")}

@@ -19,7 +19,7 @@ from bot.ports import T
 if TYPE_CHECKING:
     from bot.framework.registry import Registry
 
-ALWAYS: Final = datetime(1970, 1, 1, tzinfo=UTC)
+BEGINNING_OF_TIME: Final = datetime(1970, 1, 1, tzinfo=UTC)
 """A lower bound that excludes nothing."""
 
 
@@ -33,30 +33,30 @@ class SummarySection(StrEnum):
     """The minutes of meetings that have ended. Only emails include them."""
     OPEN = "open"
     """Polls that are open for voting. `SummaryItem.timestamp` is the closing time."""
-    STANDING = "standing"
+    STATUS = "standing"
     """The current state, in labelled lines: "Actions: 5 open, 1 overdue." Items without a `label` are not shown.
 
     An item whose `timestamp` is within the week causes the weekly digest to be sent, even if nothing else happened.
     """
-    SERVING = "serving"
+    CURRENT_TURNS = "serving"
     """Sentences for the top of the pinned card: "Ben facilitates until Mon 14 Dec." """
-    WORK = "work"
+    ASSIGNMENTS = "work"
     """Who is doing what, for the pinned card. Overdue items are urgent."""
-    UNREACHED = "unreached"
+    UNREACHABLE = "unreached"
     """People on `SummaryContext.platform` whom private messages do not reach, for the pinned card."""
-    COMING = "coming"
+    UPCOMING = "coming"
     """What begins or ends before `SummaryContext.until`. For coordinators, also urgent items that need attention."""
-    TOPICS = "topics"
+    AGENDA_ITEMS = "topics"
     """Items that are added to a meeting's agenda automatically, such as an overdue action item or an open
     objection.
     """
-    OFFERS = "offers"
+    SETUP_TIPS = "offers"
     """Features that the group could set up. Coordinators see each tip once."""
     PARTICIPATION = "participation"
     """One sentence on how many members took part."""
-    SUMMARY = "summary"
+    REPORT_FIGURES = "summary"
     """The figures for a report on the context's period, one line each."""
-    CARRIED_OUT = "carried out"
+    IMPLEMENTATION = "carried out"
     """For a report: the implementation status, at the period's end, of its decisions and of earlier ones in
     progress.
     """
@@ -77,13 +77,13 @@ class SummaryContext(Generic[T]):
     """The start of the period for past events."""
     until: datetime
     """The end of the period for upcoming events."""
-    coordinates: bool
+    is_coordinator: bool
     """Whether the reader may see what coordinators see."""
-    person: int | None = None
+    person_id: int | None = None
     """The reader, if the summary is for one person."""
-    is_outside: bool = False
+    is_outsider: bool = False
     """Whether the reader is outside the group. Figures for small stakeholder groups are then withheld."""
-    begins: datetime = ALWAYS
+    visible_since: datetime = BEGINNING_OF_TIME
     """Entities that began earlier are hidden from the reader, as with `CommandContext.visible_since`."""
     platform: str = ""
     """The platform on which the summary is shown, if it is for a channel."""
@@ -93,11 +93,11 @@ class SummaryContext(Generic[T]):
 class SummaryItem:
     """One line of a summary."""
 
-    at: datetime
+    timestamp: datetime
     """When it happened or will happen. The lines of a section are sorted by this."""
     text: LazyText
     buttons: tuple[Button, ...] = ()
-    urgent: bool = False
+    is_urgent: bool = False
     """Whether it needs attention, like an overdue action item, an open objection or a silent stakeholder group."""
     title: str = ""
     """User-written text, such as a poll's question. It precedes `text`, and links to the card."""
@@ -105,9 +105,9 @@ class SummaryItem:
     """The message kind and the entity key of the card that shows it."""
     label: LazyText | None = None
     """The label of a line in `SummarySection.STATUS`."""
-    about: str = ""
+    agenda_ids: str = ""
     """The short ids, separated by spaces, that identify it as one agenda item. An agenda lists it only once."""
-    short: str = ""
+    short_id: str = ""
     """The short id of the page that its title links to in an email."""
     opened_at: datetime | None = None
     """When it opened, if it is in `SummarySection.OPEN`."""
@@ -119,7 +119,7 @@ class MeetingOutput(StrEnum):
     DECISION = "decision"
     PROPOSAL = "proposal"
     """Agreed at the meeting, but absent members can still object."""
-    ACTION = "action"
+    ACTION_ITEM = "action"
 
 
 @frozen
@@ -127,16 +127,16 @@ class MinutesLine:
     """One line of a meeting's minutes."""
 
     text: LazyText
-    about: str
+    short_id: str
     """The entity that it concerns. The line appears under that entity's agenda item, if there is one."""
-    result: MeetingOutput | None = None
+    output: MeetingOutput | None = None
 
 
 @frozen
 class StakeholderShare:
     """A count of votes, turns or action items by stakeholder group. It is never broken down by person."""
 
-    what: LazyText
+    label: LazyText
     """The heading of its column: "Voted"."""
     counts: Mapping[str, int]
 
@@ -145,15 +145,15 @@ class StakeholderShare:
 class DecisionSummary:
     """The public facts about a decision, for webhooks."""
 
-    entry: ListItem
+    list_item: ListItem
     """The decision as it appears in the list of decisions and in the feed."""
     poll: str
-    asked_at: datetime
+    proposed_at: datetime
     adopted: bool | None
-    progress: str
+    implementation_status: str
     """A status such as "under-way", or "" if there is nothing to implement."""
     is_done: bool
-    parts: Mapping[str, str]
+    item_statuses: Mapping[str, str]
     """The implementation status of each adopted item of a multipart poll, by item number."""
 
 
@@ -161,7 +161,7 @@ class DecisionSummary:
 class PrivilegedAct:
     """A kind of audit entry that records the use of power over others. Reports count these without naming anyone."""
 
-    words: Callable[[int], LazyText]
+    format_count: Callable[[int], LazyText]
     """`(count)`: the line for a report, such as "2 objections overruled"."""
     undone_by: str = ""
     """The kind of audit entry that reverses it, if it has the same subject."""

@@ -28,12 +28,12 @@ from bot.ports import Draft, T
 from bot.rendering.phrases import text_or_erased
 
 UNDO_PERIOD: Final = timedelta(hours=1)
-_KEPT: Final = "before "
+_UNDO_PATH_PREFIX: Final = "before "
 """The prefix of such a draft's path. It matches no command, so no form can open or change the draft."""
 
 
 def render_ended(
-    word: LazyText, what: LazyText, reason: str = "", buttons: Iterable[Button] = ()
+    label: LazyText, subject: LazyText, reason: str = "", buttons: Iterable[Button] = ()
 ) -> tuple[Block, ...]:
     """Render the standard reply of a command that ends, moves or replaces something.
 
@@ -45,10 +45,12 @@ def render_ended(
     """
     reason_blocks = (Paragraph(Text("Reason: {reason}", reason=text_or_erased(reason))),) if reason else ()
     row = tuple(buttons)
-    return StatusLine(word, what), *reason_blocks, *((ButtonRow(row),) if row else ())
+    return StatusLine(label, subject), *reason_blocks, *((ButtonRow(row),) if row else ())
 
 
-def make_undo_buttons(ctx: CommandContext[T], command: type[Command], **before: Any) -> tuple[Button, ...]:
+def make_undo_buttons(
+    ctx: CommandContext[T], command: type[Command], **previous_state: Any
+) -> tuple[Button, ...]:
     """Save the state that a command replaces, and make the **Undo** button that restores it.
 
     Args:
@@ -61,27 +63,31 @@ def make_undo_buttons(ctx: CommandContext[T], command: type[Command], **before: 
     """
     if ctx.is_undo:
         return ()
-    key, values = ctx.generate_key(), {"before": json.dumps(before, default=datetime.isoformat)}
-    ctx.tx.keep_draft(key, Draft(str(ctx.account), _KEPT + command.path, values), ctx.now)
-    return make_inverse_buttons("undo", *ctx.group.mark, ("step", key))
+    key, values = ctx.generate_key(), {"before": json.dumps(previous_state, default=datetime.isoformat)}
+    ctx.tx.save_draft(key, Draft(str(ctx.account), _UNDO_PATH_PREFIX + command.path, values), ctx.now)
+    return make_inverse_buttons("undo", *ctx.group.button_payload, ("step", key))
 
 
-def take_back(ctx: CommandContext[T], step: str) -> Reply:
+def execute_undo(ctx: CommandContext[T], draft_key: str) -> Reply:
     """Reverse the command whose previous state is in a draft, and return the reply.
 
     Raises:
         CommandError: The undo period is over, it was undone already, or the caller has lost the permission.
     """
-    draft = ctx.tx.draft(step, str(ctx.account), ctx.now)
-    if draft is None or not draft.path.startswith(_KEPT) or ctx.now - (draft.at or ctx.now) >= UNDO_PERIOD:
+    draft = ctx.tx.find_draft(draft_key, str(ctx.account), ctx.now)
+    if (
+        draft is None
+        or not draft.path.startswith(_UNDO_PATH_PREFIX)
+        or ctx.now - (draft.saved_at or ctx.now) >= UNDO_PERIOD
+    ):
         raise undo_expired_error(Text("An hour has passed."))
-    if not draft.given:
+    if not draft.arguments:
         raise CommandError(Text("This was done already."))
-    handler = ctx.registry.commands[draft.path.removeprefix(_KEPT)]
+    handler = ctx.registry.commands[draft.path.removeprefix(_UNDO_PATH_PREFIX)]
     assert handler.undo is not None, "a command that offers Undo must set Handler.undo"
     require_permission(ctx, get_signature(handler.command), {})
-    reply = handler.undo(ctx, json.loads(draft.given["before"]))
-    ctx.tx.keep_draft(step, Draft(draft.account, draft.path, {}), ctx.now)
+    reply = handler.undo(ctx, json.loads(draft.arguments["before"]))
+    ctx.tx.save_draft(draft_key, Draft(draft.account, draft.path, {}), ctx.now)
     return reply
 
 

@@ -18,43 +18,43 @@ from bot.models.members import Group, Person
 from bot.ports import T
 
 
-def is_visible(ctx: CommandContext[T], kind: str, thing: object) -> bool:
+def is_visible(ctx: CommandContext[T], kind: str, entity: object) -> bool:
     """Return whether the caller may see an entity of the given `Lookup.kind`."""
-    if not ctx.is_outside:
+    if not ctx.is_outsider:
         return True
-    started_at = ctx.registry.entities[kind].began(thing)
+    started_at = ctx.registry.entities[kind].get_start_time(entity)
     # An entity without a start time, such as a stakeholder group, has no public page.
-    return not ctx.is_public if started_at is None else started_at >= ctx.begins
+    return not ctx.is_public if started_at is None else started_at >= ctx.visible_since
 
 
-def shows_id(ctx: CommandContext[T], short: str) -> bool:
+def is_id_visible(ctx: CommandContext[T], short_id: str) -> bool:
     """Return whether the caller may see the entity with a short id such as P-1.
 
     For an outsider, this is also False if there is no such entity.
     """
-    if not ctx.is_outside:
+    if not ctx.is_outsider:
         return True
-    kind, _ = ctx.registry.letters[short[0].casefold()]
+    kind, _ = ctx.registry.id_prefixes[short_id[0].casefold()]
     try:
-        return is_visible(ctx, kind, ctx.registry.entities[kind].find(ctx, short, False))
+        return is_visible(ctx, kind, ctx.registry.entities[kind].get(ctx, short_id, False))
     except CommandError:
         return False
 
 
-def is_public(registry: Registry[T], group: Group, kind: str, thing: object, at: datetime) -> bool:
+def has_public_page(registry: Registry[T], group: Group, kind: str, entity: object, now: datetime) -> bool:
     """Return whether anyone can open an entity's web page now. This is for messages, which have no caller."""
-    started_at, public_from = registry.entities[kind].began(thing), group.public_from
+    started_at, public_from = registry.entities[kind].get_start_time(entity), group.public_from
     return (
-        bool(group.address)
+        bool(group.slug)
         and public_from is not None
         and started_at is not None
-        and public_from <= min(started_at, at)
+        and public_from <= min(started_at, now)
     )
 
 
-def as_public(ctx: CommandContext[T], group: Group) -> CommandContext[T]:
+def make_public_context(ctx: CommandContext[T], group: Group) -> CommandContext[T]:
     """Return a copy of the context with an anonymous visitor as the caller, to render text for the public."""
     request = replace(ctx.request, actor=SystemActor.PUBLIC)
     return replace(
-        ctx, request=request, person=Person(None, "", "", ""), group_or_none=group, membership_or_none=None
+        ctx, request=request, person_id=Person(None, "", "", ""), group_or_none=group, membership_or_none=None
     )

@@ -28,36 +28,36 @@ class Code:
 class Bold:
     """An argument that is shown in bold where the platform supports it."""
 
-    arg: TextArg
+    content: TextArg
 
 
 @frozen
 class Quoted:
     """Multi-line user text. Continuation lines are prefixed with a bar, so none can pass for the bot's own."""
 
-    arg: TextArg
+    content: TextArg
 
 
 @frozen
 class Link:
     """A link to a message, such as a poll's card, or to one of Convenor's URLs, where the platform supports it."""
 
-    arg: TextArg
-    to: MessageRef | str
+    content: TextArg
+    target: MessageRef | str
 
 
 @frozen
 class RelativeTime:
     """A date and time after "closes", "opens" or "closed", shown as relative where the platform updates it."""
 
-    at: datetime
+    instant: datetime
 
 
 @frozen
 class ShortDateTime:
     """A date and time in short form, for use after "until": "Tue 8 Dec, 12:00"."""
 
-    at: datetime
+    instant: datetime
 
 
 @frozen
@@ -67,8 +67,8 @@ class DueDate:
     With a `timezone`, all recipients see the date in that time zone rather than in their own.
     """
 
-    at: datetime
-    zone: str = ""
+    instant: datetime
+    timezone: str = ""
 
 
 @frozen
@@ -78,8 +78,8 @@ class ShortDay:
     With a `timezone`, all recipients see the date in that time zone rather than in their own.
     """
 
-    at: datetime
-    zone: str = ""
+    instant: datetime
+    timezone: str = ""
 
 
 ShortDate = RelativeTime | ShortDateTime | DueDate | ShortDay
@@ -90,21 +90,21 @@ ShortDate = RelativeTime | ShortDateTime | DueDate | ShortDay
 class LongDate:
     """A date written in full, in the recipient's time zone, for minutes and documents."""
 
-    at: datetime
+    instant: datetime
 
 
 @frozen
 class Deadline:
     """A time that binds people in several time zones, shown both in local time and in UTC."""
 
-    at: datetime
+    instant: datetime
 
 
 @frozen
 class TimezoneCity:
     """The city of a time zone, named in the recipient's language: "Ciudad de México"."""
 
-    zone: str
+    timezone: str
 
 
 @frozen
@@ -150,43 +150,43 @@ class Text:
         object.__setattr__(self, "context", str(context))
 
     def __reduce__(self) -> Any:
-        return (_text, (self.source, dict(self.args), self.context))
+        return (_make_text, (self.source, dict(self.args), self.context))
 
     def __hash__(self) -> int:
         return hash((self.source, frozenset(self.args.items())))
 
 
-def _text(source: str, args: dict[str, TextArg], context: str) -> Text:
+def _make_text(source: str, args: dict[str, TextArg], context: str) -> Text:
     return Text(source, context=context, **args)
 
 
-def our_text(source: str) -> Text:
+def dynamic_text(source: str) -> Text:
     """Make a translatable message from a trusted string that is not a literal, such as a preset's title."""
     return Text(source)
 
 
-def changed(text: Text, args: Mapping[str, TextArg]) -> Text:
+def replace_args(text: Text, args: Mapping[str, TextArg]) -> Text:
     """Return a copy of a message with different arguments."""
-    return _text(text.source, dict(args), text.context)
+    return _make_text(text.source, dict(args), text.context)
 
 
 @frozen
 class Plural:
     """A translatable message that depends on the number `n`: `Plural("{n} ballot", "{n} ballots", n=3)`."""
 
-    one: str
-    many: str
+    singular: str
+    plural: str
     n: int
     args: Mapping[str, TextArg]
 
-    def __init__(self, one: str, many: str, /, *, n: int, **args: TextArg) -> None:
-        object.__setattr__(self, "one", one)
-        object.__setattr__(self, "many", many)
+    def __init__(self, singular: str, plural: str, /, *, n: int, **args: TextArg) -> None:
+        object.__setattr__(self, "singular", singular)
+        object.__setattr__(self, "plural", plural)
         object.__setattr__(self, "n", n)
         object.__setattr__(self, "args", MappingProxyType({"n": n, **args}))
 
     def __hash__(self) -> int:
-        return hash((self.one, self.n, frozenset(self.args.items())))
+        return hash((self.singular, self.n, frozenset(self.args.items())))
 
 
 TextArg = (
@@ -213,37 +213,37 @@ TextArg = (
 LazyText = Text | Plural
 
 
-def with_each(words: LazyText, change: Callable[[TextArg], TextArg]) -> LazyText:
+def map_args(message: LazyText, transform: Callable[[TextArg], TextArg]) -> LazyText:
     """Return a copy of a message with `transform` applied to every leaf argument, at any depth."""
 
     def visit(arg: TextArg) -> TextArg:
         match arg:
             case Text() | Plural():
-                return with_each(arg, change)
+                return map_args(arg, transform)
             case Bold() | Quoted():
-                return type(arg)(visit(arg.arg))
+                return type(arg)(visit(arg.content))
             case Link():
-                return Link(visit(arg.arg), arg.to)
+                return Link(visit(arg.content), arg.target)
             case TextList():
                 return TextList(tuple(map(visit, arg.items)), arg.alternatives)
             case _:
-                return change(arg)
+                return transform(arg)
 
-    args = {name: visit(arg) for name, arg in words.args.items()}
-    if isinstance(words, Text):
-        return changed(words, args)
+    args = {name: visit(arg) for name, arg in message.args.items()}
+    if isinstance(message, Text):
+        return replace_args(message, args)
     del args["n"]
-    return Plural(words.one, words.many, n=words.n, **args)
+    return Plural(message.singular, message.plural, n=message.n, **args)
 
 
-def source_of(words: LazyText) -> str:
+def get_source_text(message: LazyText) -> str:
     """Return the English template of a message. For a `Plural`, this is the plural form."""
-    return words.source if isinstance(words, Text) else words.many
+    return message.source if isinstance(message, Text) else message.plural
 
 
-def verbatim(typed: str) -> Text:
+def verbatim_text(text: str) -> Text:
     """Wrap user input as a message, which is always escaped and never translated."""
-    return Text("{typed}", typed=typed)
+    return Text("{typed}", typed=text)
 
 
 def join_and(*items: TextArg) -> TextList:

@@ -22,24 +22,24 @@ from bot.frozen import frozen
 if TYPE_CHECKING:
     from babel import Locale
 
-FOLDER = Path(__file__).parents[2] / "commands" / "locales"
-FILE = Path("LC_MESSAGES", "convenor.po")
+LOCALES_DIR = Path(__file__).parents[2] / "commands" / "locales"
+PO_FILE = Path("LC_MESSAGES", "convenor.po")
 SOURCE_LANGUAGE = "en"
 """The language of the messages in the source code."""
 
-CONTEXT_END = "\4"
+CONTEXT_SEPARATOR = "\4"
 """The character that gettext puts between a message's context and its text."""
 Translation = str | tuple[str, ...]
 """A translated text, or all its plural forms."""
-LABELLED = "{label}:"
+LABEL_TEMPLATE = "{label}:"
 """The message whose translation defines how a language writes a colon."""
 
-_INTERNATIONAL = "en_IE"
+_ENGLISH_LOCALE = "en_IE"
 """The locale for international English: "1 December", the 24-hour clock and no serial comma."""
-_CODE = re.compile(r"[a-z]{2,3}(_[a-z0-9]{2,8})*")
+_LANGUAGE_CODE = re.compile(r"[a-z]{2,3}(_[a-z0-9]{2,8})*")
 _RIGHT_TO_LEFT = frozenset(("ar", "ckb", "dv", "fa", "he", "ks", "ps", "sd", "syr", "ug", "ur", "yi"))
 _WIDELY_SPOKEN = "bn de fa hi id it ja ko nl pl sw tr uk ur vi"
-_LONGEST = 64
+_MAX_NAME_LENGTH = 64
 """The longest language or country name that is looked up, in characters."""
 
 _UNITS: tuple[tuple[Literal["year", "day", "hour", "minute", "second"], int], ...] = (
@@ -52,71 +52,77 @@ _UNITS: tuple[tuple[Literal["year", "day", "hour", "minute", "second"], int], ..
 """The units of relative times, in seconds. Weeks and months are omitted: "in 30 days" is exact, and "in 1
 month" is not.
 """
-_PLENTY = 3
+_MIN_PRECISE_COUNT = 3
 """The count from which a unit is always precise enough."""
-_SLACK = 0.05
+_MAX_ROUNDING_ERROR = 0.05
 """The relative rounding error that is acceptable for a smaller count."""
 
-_SMALL = 1000
+_MIN_GROUPED_NUMBER = 1000
 """The lowest number whose digits any language groups."""
 
 
 @frozen
-class Catalogue:
+class TranslationCatalog:
     """The translations for one language. `plural_index` selects the plural form for a number."""
 
     messages: Mapping[str, Translation]
-    form: Callable[[int], int]
+    plural_index: Callable[[int], int]
 
 
-def read_catalogue(written: str) -> Catalogue:
+def parse_catalog(po_text: str) -> TranslationCatalog:
     """Parse the text of a `.po` file, leaving out entries that are fuzzy or incomplete."""
     from gettext import c2py
 
     from babel.messages.pofile import read_po
 
-    catalog = read_po(io.StringIO(written))
+    catalog = read_po(io.StringIO(po_text))
     messages: dict[str, Translation] = {}
     for message in catalog:
         source = message.id if isinstance(message.id, str) else message.id[0]
         forms = (message.string,) if isinstance(message.string, str) else tuple(message.string or ("",))
         if source and all(forms) and not message.fuzzy:
-            messages[key(source, message.context or "")] = forms if message.pluralizable else forms[0]
-    return Catalogue(messages, c2py(catalog.plural_expr))
+            messages[make_message_key(source, message.context or "")] = (
+                forms if message.pluralizable else forms[0]
+            )
+    return TranslationCatalog(messages, c2py(catalog.plural_expr))
 
 
 def list_languages() -> tuple[str, ...]:
     """List the codes of the languages that have a catalogue, with English first."""
-    return _languages(FOLDER)
+    return _scan_languages(LOCALES_DIR)
 
 
 @lru_cache
-def _languages(folder: Path) -> tuple[str, ...]:
-    return (SOURCE_LANGUAGE, *sorted(file.parent.parent.name for file in folder.glob(f"*/{FILE}")))
+def _scan_languages(folder: Path) -> tuple[str, ...]:
+    return (SOURCE_LANGUAGE, *sorted(file.parent.parent.name for file in folder.glob(f"*/{PO_FILE}")))
 
 
 @lru_cache
-def _catalogue(folder: Path, language: str) -> Catalogue | None:
-    if language not in _languages(folder)[1:]:
+def _load_catalog(folder: Path, language: str) -> TranslationCatalog | None:
+    if language not in _scan_languages(folder)[1:]:
         return None
-    return read_catalogue((folder / language / FILE).read_text("utf-8"))
+    return parse_catalog((folder / language / PO_FILE).read_text("utf-8"))
 
 
-def translate(source: str, language: str, context: str = "") -> str:
+def translate_text(source: str, language: str, context: str = "") -> str:
     """Return the translation of an English text, or the text itself if there is none."""
-    translations = None if language == SOURCE_LANGUAGE else _catalogue(FOLDER, language)
+    translations = None if language == SOURCE_LANGUAGE else _load_catalog(LOCALES_DIR, language)
     if translations is None:
         return source
     messages = translations.messages
-    return _one(messages.get(key(source, context))) or _made(source, context, messages) or source
+    return (
+        _get_first_form(messages.get(make_message_key(source, context)))
+        or _derive_translation(source, context, messages)
+        or source
+    )
 
 
-def key(source: str, context: str) -> str:
+def make_message_key(source: str, context: str) -> str:
     """Return the catalogue key for a text and its context."""
-    return context + CONTEXT_END + source if context else source
+    return context + CONTEXT_SEPARATOR + source if context else source
 
 
-def plainer(source: str, context: str, known: Container[str]) -> str | None:
+def find_base_key(source: str, context: str, keys: Container[str]) -> str | None:
     """Return the key of the text that this one is derived from, such as "done" for "Done:", or None.
 
     This spares translators the variants that only add a capital letter or a colon.
@@ -124,29 +130,33 @@ def plainer(source: str, context: str, known: Container[str]) -> str | None:
     if not source[:1].isupper():
         return None  # This also excludes parameter names, which end in a colon.
     word = source.removesuffix(":")
-    base_keys = (key(base, context) for base in (word[:1].lower() + word[1:], word) if base != source)
-    return next((base_key for base_key in base_keys if base_key in known), None)
+    base_keys = (
+        make_message_key(base, context) for base in (word[:1].lower() + word[1:], word) if base != source
+    )
+    return next((base_key for base_key in base_keys if base_key in keys), None)
 
 
-def _made(source: str, context: str, messages: Mapping[str, Translation]) -> str:
-    translation = _one(messages.get(plainer(source, context, messages) or ""))
+def _derive_translation(source: str, context: str, messages: Mapping[str, Translation]) -> str:
+    translation = _get_first_form(messages.get(find_base_key(source, context, messages) or ""))
     if translation and source.endswith(":"):
-        translation = _one(messages.get(LABELLED)).replace("{label}", translation) or f"{translation}:"
+        translation = (
+            _get_first_form(messages.get(LABEL_TEMPLATE)).replace("{label}", translation) or f"{translation}:"
+        )
     return translation[:1].upper() + translation[1:]
 
 
-def _one(found: Translation | None) -> str:
-    return found[0] if isinstance(found, tuple) else found or ""
+def _get_first_form(translation: Translation | None) -> str:
+    return translation[0] if isinstance(translation, tuple) else translation or ""
 
 
-def translate_plural(one: str, many: str, n: int, language: str) -> str:
+def translate_plural(singular: str, plural: str, n: int, language: str) -> str:
     """Return the translated plural form for `n`, falling back to English."""
-    translations = None if language == SOURCE_LANGUAGE else _catalogue(FOLDER, language)
-    translation = translations.messages.get(one) if translations else None
+    translations = None if language == SOURCE_LANGUAGE else _load_catalog(LOCALES_DIR, language)
+    translation = translations.messages.get(singular) if translations else None
     if translations and isinstance(translation, tuple):
-        form = translations.form(abs(n))
+        form = translations.plural_index(abs(n))
         translation = translation[form] if form < len(translation) else None
-    return _one(translation) or (one if n == 1 else many)
+    return _get_first_form(translation) or (singular if n == 1 else plural)
 
 
 def get_text_direction(language: str) -> Literal["ltr", "rtl"]:
@@ -161,54 +171,56 @@ def negotiate_language(language: str) -> str:
     """Return the supported language that best matches a code: itself, "fr" for "fr-CA", or English."""
     if language == SOURCE_LANGUAGE or language in list_languages():
         return language
-    return _by_code(FOLDER, language) or SOURCE_LANGUAGE
+    return _find_by_code(LOCALES_DIR, language) or SOURCE_LANGUAGE
 
 
-def find_language(typed: str) -> str | None:
+def find_language(text: str) -> str | None:
     """Return the supported language that a code or a name refers to, or None.
 
     The name may be in any supported language: "French", "français" or "francés".
     """
-    if not typed:
+    if not text:
         return None
-    return _by_code(FOLDER, typed) or (
-        _names(FOLDER).get(fold_text(typed)) if len(typed) <= _LONGEST else None
+    return _find_by_code(LOCALES_DIR, text) or (
+        _index_supported_names(LOCALES_DIR).get(fold_text(text)) if len(text) <= _MAX_NAME_LENGTH else None
     )
 
 
-def any_language(typed: str) -> str | None:
+def find_any_language(text: str) -> str | None:
     """Return the code of a language even if it is not supported, or None if the name is unknown.
 
     For example, "Swahili", "souahéli" and "Kiswahili" all give "sw".
     """
-    if (supported := find_language(typed)) or len(typed) > _LONGEST:
+    if (supported := find_language(text)) or len(text) > _MAX_NAME_LENGTH:
         return supported
-    name = fold_text(typed)
-    return _every_name().get(name) or _own_names().get(name)
+    name = fold_text(text)
+    return _index_all_names().get(name) or _index_native_names().get(name)
 
 
 @lru_cache
-def _every_name() -> Mapping[str, str]:
+def _index_all_names() -> Mapping[str, str]:
     from babel import localedata
 
     named = [
-        (name, code) for language in list_languages() for code, name in _parsed(language).languages.items()
+        (name, code)
+        for language in list_languages()
+        for code, name in _parse_locale(language).languages.items()
     ]
     codes = {code for _, code in named if code.isalpha() and localedata.exists(code)}
     return {fold_text(name): code for name, code in named if code in codes} | {code: code for code in codes}
 
 
 @lru_cache
-def _own_names() -> Mapping[str, str]:
+def _index_native_names() -> Mapping[str, str]:
     """Map the native names of widely spoken languages to their codes. Loading all would take seconds."""
     return {fold_text(get_native_name(code)): code for code in _WIDELY_SPOKEN.split()}
 
 
 @lru_cache(maxsize=512)
-def _by_code(folder: Path, typed: str) -> str | None:
-    code = typed.strip().replace("-", "_").partition(".")[0].casefold()
-    supported = {language.casefold(): language for language in _languages(folder)}
-    if len(code) > _LONGEST or not _CODE.fullmatch(code):
+def _find_by_code(folder: Path, text: str) -> str | None:
+    code = text.strip().replace("-", "_").partition(".")[0].casefold()
+    supported = {language.casefold(): language for language in _scan_languages(folder)}
+    if len(code) > _MAX_NAME_LENGTH or not _LANGUAGE_CODE.fullmatch(code):
         return None
     while code and code not in supported:
         code = code.rpartition("_")[0]
@@ -216,10 +228,10 @@ def _by_code(folder: Path, typed: str) -> str | None:
 
 
 @lru_cache
-def _names(folder: Path) -> dict[str, str]:
-    supported = _languages(folder)
+def _index_supported_names(folder: Path) -> dict[str, str]:
+    supported = _scan_languages(folder)
     names = [
-        (_parsed(language).get_display_name(display_language), language)
+        (_parse_locale(language).get_display_name(display_language), language)
         for language in supported
         for display_language in supported
     ]
@@ -229,23 +241,27 @@ def _names(folder: Path) -> dict[str, str]:
     return written | spoken
 
 
-def country(typed: str) -> str:
+def get_country_code(text: str) -> str:
     """Return the code of a country named in a supported language ("SN" for "Sénégal"), or ""."""
-    return countries().get(fold_text(typed.replace("'", "’")), "") if len(typed) <= _LONGEST else ""
+    return (
+        load_country_codes().get(fold_text(text.replace("'", "’")), "")
+        if len(text) <= _MAX_NAME_LENGTH
+        else ""
+    )
 
 
 @lru_cache
-def countries() -> Mapping[str, str]:
+def load_country_codes() -> Mapping[str, str]:
     """Return the country codes by normalised country name, in all supported languages."""
-    named = [_parsed(language).territories for language in list_languages()]
+    named = [_parse_locale(language).territories for language in list_languages()]
     return {fold_text(name): code for names in named for code, name in names.items() if code.isalpha()}
 
 
-def cities_in(language: str) -> Mapping[str, str]:
+def load_city_names(language: str) -> Mapping[str, str]:
     """Return a language's city name for each time zone: "Le Caire" for Africa/Cairo."""
     return {
         timezone: details["city"]
-        for timezone, details in _parsed(language).time_zones.items()
+        for timezone, details in _parse_locale(language).time_zones.items()
         if "city" in details
     }
 
@@ -254,96 +270,96 @@ def get_native_name(language: str) -> str:
     """Return the name of a language in that language: "français"."""
     if language == SOURCE_LANGUAGE:
         return "English"
-    return _parsed(language).get_display_name(language) or language
+    return _parse_locale(language).get_display_name(language) or language
 
 
-def fold_text(name: str) -> str:
+def fold_text(text: str) -> str:
     """Normalise text for comparison: lower case, without accents or surrounding whitespace."""
-    if name.isascii():  # Fast path.
-        return name.strip().lower()
-    letters = unicodedata.normalize("NFKD", name.strip().casefold())
+    if text.isascii():  # Fast path.
+        return text.strip().lower()
+    letters = unicodedata.normalize("NFKD", text.strip().casefold())
     return "".join(letter for letter in letters if not unicodedata.combining(letter))
 
 
 # Formatting
 
 
-def number(n: int | Fraction, language: str) -> str:
+def format_number(n: int | Fraction, language: str) -> str:
     """Format an integer with grouped digits, or a fraction such as 2/3."""
     if not isinstance(n, int):  # An `isinstance` check for `Fraction` is slower.
         if n.denominator != 1:
             return f"{n.numerator}/{n.denominator}"
         n = n.numerator
-    if abs(n) < _SMALL:
+    if abs(n) < _MIN_GROUPED_NUMBER:
         return str(n)
     from babel.numbers import format_decimal
 
-    return format_decimal(n, locale=_locale(language))
+    return format_decimal(n, locale=_get_locale(language))
 
 
-def day(on: date, language: str) -> str:
+def format_full_date(day: date, language: str) -> str:
     """Format a date with its weekday and year: "Tuesday 1 December 2026"."""
-    return _day(on, "full", language)
+    return _format_date(day, "full", language)
 
 
-def long_day(on: date, language: str) -> str:
+def format_weekday_date(day: date, language: str) -> str:
     """Format a date with its weekday but without its year: "Tuesday 1 December"."""
-    return _day(on, "MMMEd", language, in_full=True)
+    return _format_date(day, "MMMEd", language, expand_names=True)
 
 
-def short_day(on: date, language: str, *, year: bool) -> str:
+def format_abbreviated_date(day: date, language: str, *, with_year: bool) -> str:
     """Format a date with an abbreviated weekday and month: "Tue 8 Dec"."""
-    return _day(on, "yMMMEd" if year else "MMMEd", language)
+    return _format_date(day, "yMMMEd" if with_year else "MMMEd", language)
 
 
-def day_and_year(on: date, language: str) -> str:
+def format_long_date(day: date, language: str) -> str:
     """Format a date with its year but without its weekday: "1 February 2027"."""
-    return _day(on, "long", language)
+    return _format_date(day, "long", language)
 
 
-def day_and_month(on: date, language: str) -> str:
+def format_month_day(day: date, language: str) -> str:
     """Format a date without its weekday or year: "1 February"."""
-    return _day(on, "MMMMd", language)
+    return _format_date(day, "MMMMd", language)
 
 
-def _day(on: date, parts: str, language: str, *, in_full: bool = False) -> str:
+def _format_date(day: date, skeleton: str, language: str, *, expand_names: bool = False) -> str:
     """Format a date by a Unicode CLDR skeleton, or in the "full" or "long" style."""
     from babel.dates import format_date
 
-    locale = _locale(language)
-    if parts in ("full", "long"):
-        formatted = format_date(on, parts, locale)
+    locale = _get_locale(language)
+    if skeleton in ("full", "long"):
+        formatted = format_date(day, skeleton, locale)
     else:
-        pattern = str(locale.datetime_skeletons[parts])
-        if in_full:
+        pattern = str(locale.datetime_skeletons[skeleton])
+        if expand_names:
             pattern = re.sub("[Ec]+", "EEEE", re.sub("MMM+", "MMMM", pattern))
-        formatted = format_date(on, pattern, locale)
+        formatted = format_date(day, pattern, locale)
     if negotiate_language(language) == SOURCE_LANGUAGE:
         # English dates are written without a comma after the weekday, and with three-letter months.
         return re.sub(r"Sept\b", "Sep", formatted.replace(",", ""))
     # French uses an ordinal for the first day of a month, which the locale data do not cover.
     return (
         re.sub(r"\b1 ", "1er ", formatted, count=1)
-        if on.day == 1 and language.startswith("fr")
+        if day.day == 1 and language.startswith("fr")
         else formatted
     )
 
 
-def city(zone: str, language: str) -> str:
+def get_localized_city(timezone: str, language: str) -> str:
     """Return a language's name for the city of a time zone: "Ciudad de México"."""
     from babel.dates import get_timezone_location
 
-    return get_timezone_location(zone, locale=_locale(language), return_city=True)
+    return get_timezone_location(timezone, locale=_get_locale(language), return_city=True)
 
 
-def distance(delta: timedelta, language: str) -> str:
+def format_relative_time(delta: timedelta, language: str) -> str:
     """Format an offset from now: "in 3 days", "36 hours ago".
 
     The unit is the largest one with a count of at least 3, or with a rounding error of at most 5 %. Thus 36
     hours are not "1 day", but 2 days less a second are "2 days".
     """
     seconds = abs(delta.total_seconds())
-    unit, length = next((unit for unit in _UNITS if _fits(seconds, unit[1])), _UNITS[-1])
+    unit, length = next((unit for unit in _UNITS if _is_precise_enough(seconds, unit[1])), _UNITS[-1])
     count = max(round(seconds / length), 1)
     from babel.dates import format_timedelta
 
@@ -354,29 +370,31 @@ def distance(delta: timedelta, language: str) -> str:
         granularity=unit,
         threshold=float("inf"),
         add_direction=True,
-        locale=_locale(language),
+        locale=_get_locale(language),
     )
 
 
-def _fits(seconds: float, length: int) -> bool:
-    count = seconds / length
-    return count >= _PLENTY or (round(count) >= 1 and abs(round(count) - count) <= _SLACK * count)
+def _is_precise_enough(seconds: float, unit_seconds: int) -> bool:
+    count = seconds / unit_seconds
+    return count >= _MIN_PRECISE_COUNT or (
+        round(count) >= 1 and abs(round(count) - count) <= _MAX_ROUNDING_ERROR * count
+    )
 
 
-def joined(items: Sequence[str], language: str, *, alternatives: bool = False) -> str:
+def join_localized(items: Sequence[str], language: str, *, alternatives: bool = False) -> str:
     """Join items as a language does: "a, b and c", or "a, b or c" for alternatives."""
     from babel.lists import format_list
 
-    return format_list(items, "or" if alternatives else "standard", _locale(language))
+    return format_list(items, "or" if alternatives else "standard", _get_locale(language))
 
 
 @lru_cache
-def _parsed(language: str) -> Locale:
+def _parse_locale(language: str) -> Locale:
     from babel import Locale
 
     return Locale.parse(language)
 
 
-def _locale(language: str) -> Locale:
+def _get_locale(language: str) -> Locale:
     supported = negotiate_language(language)
-    return _parsed(_INTERNATIONAL if supported == SOURCE_LANGUAGE else supported)
+    return _parse_locale(_ENGLISH_LOCALE if supported == SOURCE_LANGUAGE else supported)

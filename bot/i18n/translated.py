@@ -9,49 +9,54 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Self
 
 
-class Translated(str):
+class TranslatedString(str):
     """User-written text with its translations. The string value is the original, which is authoritative."""
 
     __slots__ = ("translations",)
 
-    others: Mapping[str, str]
+    translations: Mapping[str, str]
     """The translations by language code."""
 
-    def __new__(cls, first: str, others: Mapping[str, str]) -> Self:
+    def __new__(cls, original: str, translations: Mapping[str, str]) -> Self:
         """Create a string from the original text and its translations."""
-        text = super().__new__(cls, first)
-        text.others = others
+        text = super().__new__(cls, original)
+        text.translations = translations
         return text
 
     def __getnewargs__(self) -> Any:
-        return str(self), self.others
+        return str(self), self.translations
 
 
-def in_language(text: str, *languages: str) -> str:
+def select_translation(text: str, *languages: str) -> str:
     """Return a text in the first of `languages` that it has a translation for, or else the original."""
-    if not isinstance(text, Translated):
+    if not isinstance(text, TranslatedString):
         return text
-    codes = map(code_of, languages)
-    return next((text.others[code] for code in codes if code in text.others), str(text))
+    codes = map(get_language_code, languages)
+    return next((text.translations[code] for code in codes if code in text.translations), str(text))
 
 
-def code_of(locale: str) -> str:
+def get_language_code(locale: str) -> str:
     """Return the language part of a browser's or platform's locale: "de" for "de-AT"."""
     return locale.replace("_", "-").partition("-")[0].lower()
 
 
-def in_all_languages(text: str) -> tuple[str, ...]:
+def list_text_versions(text: str) -> tuple[str, ...]:
     """List the original of a text, followed by its translations."""
-    return (str(text), *text.others.values()) if isinstance(text, Translated) else (text,)
+    return (str(text), *text.translations.values()) if isinstance(text, TranslatedString) else (text,)
 
 
-def combine_translations(make: Callable[[Sequence[str]], str], texts: Sequence[str]) -> str:
+def combine_translations(combine: Callable[[Sequence[str]], str], texts: Sequence[str]) -> str:
     """Combine several texts into one, separately for each language that any of them is translated into."""
-    languages = {language for text in texts if isinstance(text, Translated) for language in text.others}
-    original = make([str(text) for text in texts])
+    languages = {
+        language for text in texts if isinstance(text, TranslatedString) for language in text.translations
+    }
+    original = combine([str(text) for text in texts])
     if not languages:
         return original
-    return Translated(
+    return TranslatedString(
         original,
-        {language: make([in_language(text, language) for text in texts]) for language in sorted(languages)},
+        {
+            language: combine([select_translation(text, language) for text in texts])
+            for language in sorted(languages)
+        },
     )

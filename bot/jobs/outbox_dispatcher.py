@@ -17,22 +17,22 @@ from typing import Final, Generic
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Footnote
-from bot.errors import HELD, DeliveryFailure, DeliveryOutcome, GatewayError
+from bot.errors import RECOVERABLE_FAILURES, DeliveryFailure, DeliveryOutcome, GatewayError
 from bot.framework.feature import UncertainDeliveryPolicy
 from bot.framework.messages import CARD_EDIT_INTERVAL, render_message
 from bot.framework.registry import Registry
 from bot.i18n import Text
 from bot.models.interactions import MessageContent
 from bot.ports import (
-    MISSED,
+    OUTAGE_SUMMARY_KIND,
     Clock,
     ConversationGateway,
     DueTimes,
     Gateway,
-    Incomplete,
     JobQueue,
     Outage,
     OutboxMessage,
+    PartialDeliveryError,
     Priority,
     SearchUnsupportedError,
     Store,
@@ -60,7 +60,7 @@ SHARED_LIMIT_CHANNELS: Final = BATCH_SIZE // 2
 """If this many private conversations of one batch are rate limited, the limit applies to the whole platform."""
 MAX_PLATFORM_PAUSE: Final = timedelta(minutes=1)
 
-_EDIT_FAILURES: Final = (None, DeliveryFailure.DELETED, DeliveryFailure.UNFIT)
+_EDIT_FAILURES: Final = (None, DeliveryFailure.DELETED, DeliveryFailure.INVALID_MESSAGE)
 """Failures that prevent an edit, but not a new message."""
 _REPEAT_NOTE = Footnote(Text("This may be a repeat: we do not know whether it arrived before."))
 
@@ -122,7 +122,9 @@ class OutboxDispatcher(Generic[T]):
 
     def find_next_send_time(self, platform: str, due: DueTimes) -> datetime | None:
         """Return when `dispatch` next has work for a platform, allowing for rate limits."""
-        times = [outage.until for outage in due.outages if outage.place.startswith(f"{platform}:")]
+        times = [
+            outage.retry_at for outage in due.outages if outage.address_prefix.startswith(f"{platform}:")
+        ]
         times += (
             max(due_at, self._paused.get(queue, due_at))
             for queue, due_at in due.messages.items()
@@ -143,8 +145,8 @@ class OutboxDispatcher(Generic[T]):
                 prefix: outage
                 for prefix, outage in self._outages.items()
                 if not prefix.startswith(f"{platform}:")
-            } | {outage.place: outage for outage in current}
-            if to_probe := [outage for outage in current if outage.until <= now]:
+            } | {outage.address_prefix: outage for outage in current}
+            if to_probe := [outage for outage in current if outage.retry_at <= now]:
                 return await self._try_to_end_outages(platform, to_probe, now)
         finally:
             self._claiming.discard(platform)
@@ -166,16 +168,18 @@ class OutboxDispatcher(Generic[T]):
         """End outages where the platform answers and accepts a first batch. Return how many messages were claimed."""
         for outage in to_probe:
             await self._probe(self._gateways[platform], outage)
-        responding = [outage for outage in to_probe if self._outages[outage.place] is outage]
+        responding = [outage for outage in to_probe if self._outages[outage.address_prefix] is outage]
         if not responding:
             return 0
-        claimed_at, prefixes = self._clock.now(), frozenset(outage.place for outage in responding)
+        claimed_at, prefixes = self._clock.now(), frozenset(outage.address_prefix for outage in responding)
         limits, busy = self._count_free_slots(platform, now), tuple(self._in_flight[platform])
         messages, _ = await self._jobs.claim_messages(now, limits, platform, busy, prefixes)
         await self._send_batch(platform, messages, claimed_at)
         for outage in responding:
-            if self._outages[outage.place] is outage:  # A failure would have replaced it.
-                log.warning("%s takes messages again", outage.place, extra={"action": "platform_back"})
+            if self._outages[outage.address_prefix] is outage:  # A failure would have replaced it.
+                log.warning(
+                    "%s takes messages again", outage.address_prefix, extra={"action": "platform_back"}
+                )
                 await self._jobs.end_outage(outage)
         return len(messages)
 
@@ -184,18 +188,18 @@ class OutboxDispatcher(Generic[T]):
         started_at = self._clock.now()
         try:
             async with asyncio.timeout(self._timeout_seconds):
-                await gateway.reach(outage.place)
+                await gateway.probe(outage.address_prefix)
         except TimeoutError:
-            await self._record_outage(outage.place, "no answer", started_at)
+            await self._record_outage(outage.address_prefix, "no answer", started_at)
         except GatewayError as error:
-            if error.away:
-                await self._record_outage(outage.place, str(error), started_at)
+            if error.is_outage:
+                await self._record_outage(outage.address_prefix, str(error), started_at)
 
-    async def _record_outage(self, place: str, reason: str, started_at: datetime) -> Outage:
-        if place not in self._outages:
-            log.warning("%s takes no messages: %s", place, reason, extra={"action": "platform_away"})
-        outage = await self._jobs.record_outage(place, reason, started_at, self._clock.now())
-        self._outages[place] = outage
+    async def _record_outage(self, prefix: str, reason: str, started_at: datetime) -> Outage:
+        if prefix not in self._outages:
+            log.warning("%s takes no messages: %s", prefix, reason, extra={"action": "platform_away"})
+        outage = await self._jobs.record_outage(prefix, reason, started_at, self._clock.now())
+        self._outages[prefix] = outage
         return outage
 
     # Sending
@@ -237,10 +241,10 @@ class OutboxDispatcher(Generic[T]):
         try:
             for message in messages:
                 now, until = self._clock.now(), self._rate_limited.get(address)
-                if (outage := self._outages.get(self._get_place(message))) is not None:
-                    until = max(until or outage.until, outage.until)
+                if (outage := self._outages.get(self._get_address_prefix(message))) is not None:
+                    until = max(until or outage.retry_at, outage.retry_at)
                 if until is not None and until > now:
-                    await self._jobs.postpone_message(message, until, message.doubted_at, counted=False)
+                    await self._jobs.postpone_message(message, until, message.uncertain_at, counted=False)
                 elif (blocked := self._blocked.get(address)) is not None:
                     await self._jobs.hold_message(message, *blocked, counted=False)
                 elif now - claimed_at > SEND_TIMEOUT:  # The lease could expire during the attempt.
@@ -256,9 +260,9 @@ class OutboxDispatcher(Generic[T]):
     def _get_gateway(self, message: OutboxMessage) -> Gateway:
         return self._gateways[message.address.partition(":")[0]]
 
-    def _get_place(self, message: OutboxMessage) -> str:
+    def _get_address_prefix(self, message: OutboxMessage) -> str:
         """Return the prefix of all addresses that share an outage with this message."""
-        return self._get_gateway(message).place(ChannelRef.parse(message.address))
+        return self._get_gateway(message).get_address_prefix(ChannelRef.parse(message.address))
 
     async def _send(self, message: OutboxMessage) -> datetime | None:
         """Send one message. Return when its channel is free again if it is rate limited, or else None."""
@@ -273,21 +277,21 @@ class OutboxDispatcher(Generic[T]):
                 lambda tx: render_message(tx, self._registry, message, started_at)
             )
             if content is None:
-                if message.posted is not None:
+                if message.message_ref is not None:
                     async with asyncio.timeout(self._timeout_seconds):
-                        await gateway.delete(message.posted)
+                        await gateway.delete(message.message_ref)
                 await self._jobs.drop_message(message, started_at)
                 return None
             async with asyncio.timeout(self._timeout_seconds):
                 message_ref = await self._post_or_edit(message, content)
             was_sent = True
             if message_ref is None:
-                await self._jobs.give_up_message(message, DeliveryFailure.DOUBTFUL, started_at)
+                await self._jobs.give_up_message(message, DeliveryFailure.UNCERTAIN, started_at)
                 return None
             now = self._clock.now()
-            next_edit_at = now + self._card_edit_interval if message.card else now
+            next_edit_at = now + self._card_edit_interval if message.is_card else now
             await self._jobs.mark_sent(message, message_ref, content, now, next_edit_at)
-            if message.posted is None:
+            if message.message_ref is None:
                 log.info(
                     "message sent: kind=%s id=%d platform=%s",
                     message.kind,
@@ -299,80 +303,97 @@ class OutboxDispatcher(Generic[T]):
         except GatewayError as error:
             return await self._handle_failure(message, error, started_at)
         except TimeoutError:
-            timeout = GatewayError("no answer", fate=DeliveryOutcome.UNKNOWN, away=True)
+            timeout = GatewayError("no answer", outcome=DeliveryOutcome.UNKNOWN, is_outage=True)
             return await self._handle_failure(message, timeout, started_at)
         except Exception:
             log.exception("cannot send %s", message.kind, extra={"action": "message_error"})
             outcome = DeliveryOutcome.UNKNOWN if was_sent else DeliveryOutcome.NOT_SENT
-            bug = GatewayError("a fault on our side; see the log", fate=outcome)
+            bug = GatewayError("a fault on our side; see the log", outcome=outcome)
             return await self._handle_failure(message, bug, started_at)
 
     async def _post_or_edit(self, message: OutboxMessage, content: MessageContent) -> MessageRef | None:
         """Return where the message is, or None if it may have arrived and must not be repeated."""
         gateway = self._get_gateway(message)
-        is_card, is_uncertain = message.card and message.kind != MISSED, message.doubted_at is not None
-        outgoing = replace(content, nonce=message.nonce, card=is_card, doubted=is_uncertain)
-        if message.posted is not None:
-            return await gateway.edit(message.posted, outgoing)
+        is_card, is_uncertain = (
+            message.is_card and message.kind != OUTAGE_SUMMARY_KIND,
+            message.uncertain_at is not None,
+        )
+        outgoing = replace(content, nonce=message.nonce, is_card=is_card, may_be_duplicate=is_uncertain)
+        if message.message_ref is not None:
+            return await gateway.edit(message.message_ref, outgoing)
         channel = ChannelRef.parse(message.address)
         channel = replace(channel, thread=outgoing.thread or channel.thread)
-        if message.doubted_at is not None:
+        if message.uncertain_at is not None:
             try:
-                found = await gateway.find(channel, message.nonce, message.doubted_at)
+                found = await gateway.find(channel, message.nonce, message.uncertain_at)
             except SearchUnsupportedError:
                 message_type = self._registry.messages.get(message.kind)
-                if message_type is not None and message_type.unknown is UncertainDeliveryPolicy.PARK:
+                if (
+                    message_type is not None
+                    and message_type.uncertain_delivery is UncertainDeliveryPolicy.DEAD_LETTER
+                ):
                     return None
                 outgoing = replace(outgoing, blocks=(*outgoing.blocks, _REPEAT_NOTE))
-            except Incomplete as incomplete:
+            except PartialDeliveryError as incomplete:
                 return await gateway.edit(incomplete.message, outgoing)
             else:
                 if found is not None:
                     # A card that was found still shows what was true when it arrived.
-                    return await gateway.edit(found, outgoing) if message.card else found
+                    return await gateway.edit(found, outgoing) if message.is_card else found
         return await gateway.post(channel, outgoing)
 
     async def _handle_failure(
         self, message: OutboxMessage, error: GatewayError, started_at: datetime
     ) -> datetime | None:
         """Schedule a retry or give the message up. Return when its channel is free again if it is rate limited."""
-        now, prefix = self._clock.now(), self._get_place(message)
-        uncertain_at = message.doubted_at or (started_at if error.fate is DeliveryOutcome.UNKNOWN else None)
+        now, prefix = self._clock.now(), self._get_address_prefix(message)
+        uncertain_at = message.uncertain_at or (
+            started_at if error.outcome is DeliveryOutcome.UNKNOWN else None
+        )
         is_known_outage = prefix in self._outages
-        if error.away and (is_known_outage or message.tries == 1):
-            until = (await self._record_outage(prefix, str(error), started_at)).until
+        if error.is_outage and (is_known_outage or message.attempts == 1):
+            until = (await self._record_outage(prefix, str(error), started_at)).retry_at
             if is_known_outage:
                 await self._jobs.postpone_message(message, until, uncertain_at, counted=False)
             else:  # If it fails again after others have arrived, the platform is not the cause.
                 await self._jobs.postpone_message(message, until + SUSPECT_DELAY, uncertain_at, counted=True)
             return None
-        level = logging.ERROR if error.hindrance is DeliveryFailure.UNFIT else logging.WARNING
+        level = logging.ERROR if error.failure is DeliveryFailure.INVALID_MESSAGE else logging.WARNING
         log.log(level, "not sent: %s", error, extra={"action": "message_failed", "kind": message.kind})
-        if error.retry_after is not None and not error.permanent and error.fate is DeliveryOutcome.NOT_SENT:
+        if (
+            error.retry_after is not None
+            and not error.permanent
+            and error.outcome is DeliveryOutcome.NOT_SENT
+        ):
             until = now + timedelta(seconds=max(error.retry_after, MIN_RETRY_SECONDS))
             await self._jobs.postpone_message(message, until, uncertain_at, counted=False)
-            return None if error.alone else until
+            return None if error.is_isolated else until
         max_attempts = len(BLOCKED_RETRY_DELAYS) + BLOCKED_RETRY_PERIOD // BLOCKED_RETRY_DELAYS[-1]
         is_private = ChannelRef.parse(message.address).is_private
-        if error.hindrance and error.hindrance in HELD and not is_private and message.tries < max_attempts:
-            until = now + BLOCKED_RETRY_DELAYS[min(message.tries, len(BLOCKED_RETRY_DELAYS)) - 1]
-            self._blocked[message.address] = until, error.hindrance
-            await self._jobs.hold_message(message, until, error.hindrance, counted=True)
+        if (
+            error.failure
+            and error.failure in RECOVERABLE_FAILURES
+            and not is_private
+            and message.attempts < max_attempts
+        ):
+            until = now + BLOCKED_RETRY_DELAYS[min(message.attempts, len(BLOCKED_RETRY_DELAYS)) - 1]
+            self._blocked[message.address] = until, error.failure
+            await self._jobs.hold_message(message, until, error.failure, counted=True)
             return None
         message_type = self._registry.messages.get(message.kind)
         if (
             error.permanent
-            and message.posted
+            and message.message_ref
             and message_type
-            and message_type.moves
-            and error.hindrance in _EDIT_FAILURES
+            and message_type.can_repost
+            and error.failure in _EDIT_FAILURES
         ):
             await self._jobs.repost_card(message, now)
             return None
-        if error.permanent or message.tries >= MAX_ATTEMPTS:
-            await self._jobs.give_up_message(message, error.trouble, now)
+        if error.permanent or message.attempts >= MAX_ATTEMPTS:
+            await self._jobs.give_up_message(message, error.failure_reason, now)
             return None
-        delay_seconds = max(min(2.0**message.tries, MAX_RETRY_SECONDS), error.retry_after or 0.0)
+        delay_seconds = max(min(2.0**message.attempts, MAX_RETRY_SECONDS), error.retry_after or 0.0)
         until = now + timedelta(seconds=delay_seconds)
         await self._jobs.postpone_message(message, until, uncertain_at, counted=True)
         return None

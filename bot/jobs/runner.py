@@ -12,48 +12,54 @@ from bot.framework.context import CommandContext
 from bot.framework.feature import Job
 from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.parse.values import ConversionError
-from bot.ports import T, Timer
+from bot.ports import ScheduledJob, T
 
 log = logging.getLogger(__name__)
 
-_CLOCK = ChannelRef("clock", "", "@clock")
+_CLOCK_CHANNEL = ChannelRef("clock", "", "@clock")
 """The channel that the requests of jobs come from. No group uses it."""
 
 
-async def run_timer(engine: Engine[T], timer: Timer) -> None:
+async def run_scheduled_job(engine: Engine[T], scheduled: ScheduledJob) -> None:
     """Run a scheduled job, and delete it in the same transaction.
 
     Any exception is passed on to the scheduler, which retries later.
     """
-    job = engine.registry.jobs[timer.kind]
+    job = engine.registry.jobs[scheduled.kind]
     delay = await engine.store.write(
-        lambda tx: _run_once(engine, tx, job, timer), lane=timer.subject, long=job.long_running
+        lambda tx: _run_once(engine, tx, job, scheduled), lane=scheduled.subject, long=job.long_running
     )
     if delay is not None:
         log.info(
             "timer ran: kind=%s id=%d late=%.0fs",
-            timer.kind,
-            timer.id,
+            scheduled.kind,
+            scheduled.id,
             delay.total_seconds(),
             extra={"action": "timer_ran"},
         )
 
 
-def _run_once(engine: Engine[T], tx: T, job: Job[T], timer: Timer) -> timedelta | None:
+def _run_once(engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) -> timedelta | None:
     """Return how late the job ran, or None if it did not run."""
-    if tx.timer(timer.id) is None:
+    if tx.lock_job(scheduled.id) is None:
         return None
-    request = Request(f"timer {timer.id}", SystemActor.CLOCK, _CLOCK, RequestSource.CLOCK, path=timer.kind)
+    request = Request(
+        f"timer {scheduled.id}",
+        SystemActor.SCHEDULER,
+        _CLOCK_CHANNEL,
+        RequestSource.SCHEDULER,
+        path=scheduled.kind,
+    )
     ctx = engine.make_context(tx, request, {})
-    delay, has_run = ctx.now - timer.due_at, False
+    delay, has_run = ctx.now - scheduled.due_at, False
     if job.misfire_grace_time is not None and delay > job.misfire_grace_time:
-        log.warning("too late for %s", timer.kind, extra={"action": "timer_skipped"})
-    elif (entity := _find_entity(ctx, job, timer.subject)) is None:
-        log.warning("nothing to do for %s", timer.kind, extra={"action": "timer_moot"})
+        log.warning("too late for %s", scheduled.kind, extra={"action": "timer_skipped"})
+    elif (entity := _find_entity(ctx, job, scheduled.subject)) is None:
+        log.warning("nothing to do for %s", scheduled.kind, extra={"action": "timer_moot"})
     else:
         job.run(ctx, entity)
         has_run = True
-    tx.finish_timer(timer.id)
+    tx.finish_job(scheduled.id)
     return delay if has_run else None
 
 
@@ -62,7 +68,7 @@ def _find_entity(ctx: CommandContext[T], job: Job[T], subject: str) -> object | 
     if job.entity is None:
         return subject
     try:
-        entity: object = ctx.registry.entities[job.entity].find(ctx, subject, True)
+        entity: object = ctx.registry.entities[job.entity].get(ctx, subject, True)
     except (CommandError, ConversionError):
         return None
     return entity

@@ -35,8 +35,8 @@ from typing import TYPE_CHECKING, Final, Generic
 
 from bot.engine.dispatcher import Engine
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
-from bot.jobs.runner import run_timer
-from bot.ports import Clock, JobQueue, Priority, T, Timer, UnavailableError
+from bot.jobs.runner import run_scheduled_job
+from bot.ports import Clock, JobQueue, Priority, ScheduledJob, T, UnavailableError
 from bot.system import SystemClock
 
 if TYPE_CHECKING:
@@ -45,7 +45,7 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-RUN_DUE_TIMERS: Final = "run_due_jobs"
+RUN_DUE_JOBS: Final = "run_due_jobs"
 DISPATCH_OUTBOX: Final = "dispatch_outbox:{platform}"
 RECOVER_LEASES: Final = "recover_leases"
 PURGE_EXPIRED: Final = "purge_expired"
@@ -53,7 +53,7 @@ PURGE_EXPIRED: Final = "purge_expired"
 INTERVAL_SECONDS = 30.0
 START_DELAY_SECONDS = 0.5
 """Importing APScheduler is slow, so commands that arrived during start-up are answered first."""
-TIMER_BATCH_SIZES: Final = {Priority.HIGH: 50, Priority.NORMAL: 10, Priority.LOW: 10}
+JOB_BATCH_SIZES: Final = {Priority.HIGH: 50, Priority.NORMAL: 10, Priority.LOW: 10}
 """A batch shares a transaction, and votes wait for it. Digests and planner runs are slow, so they get small ones."""
 MIN_RETRY_DELAY: Final = timedelta(minutes=1)
 MAX_RETRY_DELAY: Final = timedelta(minutes=15)
@@ -79,7 +79,7 @@ class Scheduler(Generic[T]):
         self._starting: asyncio.Task[None] | None = None
         self._rescheduling: asyncio.Task[None] | None = None
         self._is_schedule_stale = False
-        self._has_clock_leapt = False
+        self._has_clock_jumped = False
 
     def _make_apscheduler(self) -> AsyncIOScheduler:
         from apscheduler.events import EVENT_JOB_ERROR, EVENT_JOB_EXECUTED, EVENT_JOB_SUBMITTED
@@ -91,7 +91,7 @@ class Scheduler(Generic[T]):
             timezone=UTC, job_defaults={"coalesce": True, "max_instances": 1, "misfire_grace_time": None}
         )
         interval = IntervalTrigger(seconds=INTERVAL_SECONDS, timezone=UTC)
-        scheduler.add_job(self.run_due_timers, interval, id=RUN_DUE_TIMERS)
+        scheduler.add_job(self.run_due_jobs, interval, id=RUN_DUE_JOBS)
         for platform in sorted(self._dispatcher.platforms):
             job_id = DISPATCH_OUTBOX.format(platform=platform)
             scheduler.add_job(self.dispatch_outbox, interval, args=(platform,), id=job_id, name=job_id)
@@ -104,16 +104,16 @@ class Scheduler(Generic[T]):
 
     # Jobs
 
-    async def run_due_timers(self) -> int:
+    async def run_due_jobs(self) -> int:
         """Run the scheduled jobs that are due, by priority and then by due time, and return how many there were."""
         count = 0
-        async with self._locks[RUN_DUE_TIMERS]:
+        async with self._locks[RUN_DUE_JOBS]:
             while not self._stopping.is_set() and self._is_clock_reliable():
-                due_jobs = await self._jobs.claim_timers(self._clock.now(), TIMER_BATCH_SIZES)
+                due_jobs = await self._jobs.claim_jobs(self._clock.now(), JOB_BATCH_SIZES)
                 if not due_jobs:
                     break
                 # The store keeps this order, and lets the jobs share a commit.
-                await asyncio.gather(*map(self._run_timer, due_jobs))
+                await asyncio.gather(*map(self._run_job, due_jobs))
                 count += len(due_jobs)
         return count
 
@@ -130,31 +130,31 @@ class Scheduler(Generic[T]):
         """Delete everything that is past its retention period, including the delivery log."""
         await self._jobs.purge_expired(self._clock.now())
 
-    async def _run_timer(self, timer: Timer) -> None:
+    async def _run_job(self, scheduled: ScheduledJob) -> None:
         try:
-            await run_timer(self._engine, timer)
+            await run_scheduled_job(self._engine, scheduled)
         except Exception:
-            log.exception("timer %s failed", timer.kind, extra={"action": "timer_failed"})
+            log.exception("timer %s failed", scheduled.kind, extra={"action": "timer_failed"})
             now = self._clock.now()
             # Waiting for as long as the job is overdue doubles the delay with each attempt.
-            delay = min(max(now - timer.due_at, MIN_RETRY_DELAY), MAX_RETRY_DELAY)
-            await self._jobs.postpone_timer(timer.id, now + delay)
+            delay = min(max(now - scheduled.due_at, MIN_RETRY_DELAY), MAX_RETRY_DELAY)
+            await self._jobs.postpone_job(scheduled.id, now + delay)
 
     def _is_clock_reliable(self) -> bool:
-        skew = self._clock.leap
-        if skew and not self._has_clock_leapt:
+        skew = self._clock.skew
+        if skew and not self._has_clock_jumped:
             log.error("the system's clock leapt by %s: no timer runs", skew, extra={"action": "clock_leapt"})
-        self._has_clock_leapt = bool(skew)
+        self._has_clock_jumped = bool(skew)
         return not skew
 
     # Running jobs directly
 
     async def run_pending(self) -> None:
         """Run scheduled jobs and send messages until nothing is due any more."""
-        await self.run_due_timers()
+        await self.run_due_jobs()
         while True:
             await asyncio.gather(*map(self.dispatch_outbox, sorted(self._dispatcher.platforms)))
-            if not await self.run_due_timers():  # Sending can schedule jobs, which can queue messages.
+            if not await self.run_due_jobs():  # Sending can schedule jobs, which can queue messages.
                 return
 
     async def find_next_due(self) -> datetime | None:
@@ -164,7 +164,7 @@ class Scheduler(Generic[T]):
     async def _find_due_times(self) -> dict[str, datetime]:
         """Return when each job next has work, by job id."""
         due = await self._jobs.find_due_times(self._dispatcher.platforms)
-        times = {RUN_DUE_TIMERS: due.timer} if due.timer and self._is_clock_reliable() else {}
+        times = {RUN_DUE_JOBS: due.next_job_at} if due.next_job_at and self._is_clock_reliable() else {}
         for platform in self._dispatcher.platforms:
             if send_at := self._dispatcher.find_next_send_time(platform, due):
                 times[DISPATCH_OUTBOX.format(platform=platform)] = send_at

@@ -8,16 +8,16 @@ from typing import Final
 
 SEPARATORS: Final = ",，、،|;；؛"
 """Characters that separate the items of a list, in all supported scripts."""
-PART: Final = r"(?:\.[0-9]{1,4}){1,4}"
+ITEM_SUFFIX: Final = r"(?:\.[0-9]{1,4}){1,4}"
 """The pattern of the item suffix in a short id: `.35.2` in `P-7.35.2`."""
 _NEEDS_NO_QUOTES: Final = re.compile(rf"""(?!//|['‘])[^\s"“„”«»:：={SEPARATORS}\\]+""")
 _QUOTED_ITEM: Final = re.compile(r'"([^"]*)"|“([^”]*)”|«([^»]*)»')
-LATIN_LETTERS: Final = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))
+CYRILLIC_TO_LATIN: Final = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))
 """The Latin letter for each letter that a Russian keyboard produces in a short id."""
-CYRILLIC_ID: Final = re.compile(rf"[{''.join(LATIN_LETTERS)}]-[0-9]{{1,9}}(?:{PART})?")
+CYRILLIC_ID: Final = re.compile(rf"[{''.join(CYRILLIC_TO_LATIN)}]-[0-9]{{1,9}}(?:{ITEM_SUFFIX})?")
 
 
-def quote(value: str) -> str:
+def quote_argument(value: str) -> str:
     """Format a value as one token, in quotes only if it needs them.
 
     Args:
@@ -41,7 +41,7 @@ def format_line(path: str, arguments: Mapping[str, str]) -> str:
     Returns:
         A line such as `/poll open question:"Tea?"`.
     """
-    return " ".join((f"/{path}", *(f"{name}:{quote(value)}" for name, value in arguments.items())))
+    return " ".join((f"/{path}", *(f"{name}:{quote_argument(value)}" for name, value in arguments.items())))
 
 
 def split_list(value: str) -> tuple[str, ...]:

@@ -29,7 +29,7 @@ _encode = json.JSONEncoder(
 ).encode
 
 
-def canonical(value: AuditValue) -> str:
+def to_canonical_json(value: AuditValue) -> str:
     """Serialise a value as canonical JSON (RFC 8785).
 
     Args:
@@ -53,7 +53,7 @@ def format_actor(number: int | None) -> str:
     return "time" if number is None else f"participant {number}"
 
 
-def salted(content: Mapping[str, AuditValue]) -> str:
+def make_entry_body(content: Mapping[str, AuditValue]) -> str:
     """Build the body of a new entry by adding a random salt.
 
     Args:
@@ -62,7 +62,7 @@ def salted(content: Mapping[str, AuditValue]) -> str:
     Returns:
         Canonical JSON.
     """
-    return canonical({**content, "salt": generate_key()})
+    return to_canonical_json({**content, "salt": generate_key()})
 
 
 def hash_entry(body: str) -> str:
@@ -77,7 +77,7 @@ def hash_entry(body: str) -> str:
     return sha256(body.encode()).hexdigest()
 
 
-def link(before: str, digest: str) -> str:
+def compute_chain_hash(previous_hash: str, digest: str) -> str:
     """Compute the hash that links an entry to its predecessor.
 
     Args:
@@ -87,10 +87,10 @@ def link(before: str, digest: str) -> str:
     Returns:
         The SHA-256 of both, in hexadecimal.
     """
-    return sha256(f"{before}{digest}".encode()).hexdigest()
+    return sha256(f"{previous_hash}{digest}".encode()).hexdigest()
 
 
-def format_timestamp(at: datetime) -> str:
+def format_timestamp(value: datetime) -> str:
     """Format a time for an audit entry.
 
     Args:
@@ -99,10 +99,10 @@ def format_timestamp(at: datetime) -> str:
     Returns:
         ISO 8601 in UTC, with microseconds and a final "Z".
     """
-    return at.astimezone(UTC).isoformat(timespec="microseconds")[:26] + "Z"
+    return value.astimezone(UTC).isoformat(timespec="microseconds")[:26] + "Z"
 
 
-def salted_hash(salt: str, field: str, value: str) -> str:
+def hash_personal_value(salt: str, field: str, value: str) -> str:
     """Compute the hash that an entry contains in place of a personal value.
 
     Args:
@@ -113,7 +113,7 @@ def salted_hash(salt: str, field: str, value: str) -> str:
     Returns:
         A SHA-256, in hexadecimal.
     """
-    return sha256(canonical([salt, field, value]).encode()).hexdigest()
+    return sha256(to_canonical_json([salt, field, value]).encode()).hexdigest()
 
 
 @frozen
@@ -131,7 +131,9 @@ class BrokenChain:
     seq: int
 
 
-def verify(entries: Iterable[tuple[str, str]], after: ValidChain | None = None) -> ValidChain | BrokenChain:
+def verify_chain(
+    entries: Iterable[tuple[str, str]], after: ValidChain | None = None
+) -> ValidChain | BrokenChain:
     """Check that each entry leads to its stored hash.
 
     Args:
@@ -144,7 +146,7 @@ def verify(entries: Iterable[tuple[str, str]], after: ValidChain | None = None) 
     previous_hash, count = (after.head, after.count) if after else (GENESIS_HASH, 0)
     for body, stored_hash in entries:
         count += 1
-        previous_hash = link(previous_hash, hash_entry(body))
+        previous_hash = compute_chain_hash(previous_hash, hash_entry(body))
         if previous_hash != stored_hash:
             return BrokenChain(count)
     return ValidChain(count, previous_hash)

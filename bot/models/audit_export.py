@@ -20,11 +20,11 @@ from bot.frozen import frozen
 from bot.models import audit_chain
 
 _DIGEST: Final = re.compile(r"[0-9a-f]{64}")
-_FINGERPRINT: Final = re.compile(r"(?:.*#)?(?:([1-9][0-9]{0,9})-)?([0-9a-f]{64})")
+_CHECKPOINT: Final = re.compile(r"(?:.*#)?(?:([1-9][0-9]{0,9})-)?([0-9a-f]{64})")
 
 
 @frozen
-class Fingerprint:
+class AuditCheckpoint:
     """The hash of an audit entry, which people save in order to detect later changes."""
 
     hash: str
@@ -35,7 +35,7 @@ class Fingerprint:
         return self.hash if self.seq is None else f"{self.seq}-{self.hash}"
 
 
-def read_fingerprint(typed: str) -> Fingerprint | None:
+def parse_checkpoint(text: str) -> AuditCheckpoint | None:
     """Parse a saved hash. A shortened one is rejected, because an operator could forge a log with that prefix.
 
     Args:
@@ -44,29 +44,29 @@ def read_fingerprint(typed: str) -> Fingerprint | None:
     Returns:
         The checkpoint, or None if the text contains no complete hash.
     """
-    match = _FINGERPRINT.fullmatch("".join(typed.lower().split()))
-    return Fingerprint(match[2], int(match[1]) if match[1] else None) if match else None
+    match = _CHECKPOINT.fullmatch("".join(text.lower().split()))
+    return AuditCheckpoint(match[2], int(match[1]) if match[1] else None) if match else None
 
 
 @frozen
-class PublishedRecord:
+class PublishedAuditLog:
     """The content of an audit log file. `digests` and `hashes` have one value for each entry."""
 
     digests: Sequence[str]
     hashes: Sequence[str]
-    moments: Mapping[int, datetime]
+    timestamps: Mapping[int, datetime]
     """The time of each public entry, by its number."""
 
     @property
-    def newest(self) -> Fingerprint:
+    def head(self) -> AuditCheckpoint:
         """The checkpoint of the last entry, or the genesis hash if the log is empty."""
         return (
-            Fingerprint(self.hashes[-1], len(self.hashes))
+            AuditCheckpoint(self.hashes[-1], len(self.hashes))
             if self.hashes
-            else Fingerprint(audit_chain.GENESIS_HASH)
+            else AuditCheckpoint(audit_chain.GENESIS_HASH)
         )
 
-    def last_moment(self, until: int) -> datetime | None:
+    def find_last_timestamp(self, max_seq: int) -> datetime | None:
         """Find the time of the last public entry up to a given one.
 
         Args:
@@ -75,18 +75,18 @@ class PublishedRecord:
         Returns:
             The time, or None if none of these entries is public.
         """
-        return next((self.moments[seq] for seq in range(until, 0, -1) if seq in self.moments), None)
+        return next((self.timestamps[seq] for seq in range(max_seq, 0, -1) if seq in self.timestamps), None)
 
 
-class NoRecord(ValueError):
+class InvalidAuditFileError(ValueError):
     """The file is not an audit log. The message says what is wrong with it."""
 
 
-class Changed(Exception):
+class AuditLogChangedError(Exception):
     """The audit log was changed. The message says where, as far as that can be determined."""
 
 
-def write(group: str, head: str, bodies: Iterable[tuple[str, bool]]) -> str:
+def format_audit_file(group_name: str, head: str, bodies: Iterable[tuple[str, bool]]) -> str:
     """Format the file in which an audit log is published.
 
     Args:
@@ -101,11 +101,11 @@ def write(group: str, head: str, bodies: Iterable[tuple[str, bool]]) -> str:
     entries = ",\n".join(
         body if is_public else f'"{audit_chain.hash_entry(body)}"' for body, is_public in bodies
     )
-    quoted_name = json.dumps(group, ensure_ascii=False)
+    quoted_name = json.dumps(group_name, ensure_ascii=False)
     return f'{{"group": {quoted_name},\n"fingerprint": "{head}",\n"entries": [\n{entries}\n]}}\n'
 
 
-def read(text: str) -> PublishedRecord:
+def parse_audit_file(text: str) -> PublishedAuditLog:
     """Parse an audit log file and check that it is consistent.
 
     Args:
@@ -120,62 +120,65 @@ def read(text: str) -> PublishedRecord:
     """
     try:
         content = json.loads(
-            text, object_pairs_hook=_unique, parse_constant=_refuse_number, parse_float=_refuse_number
+            text,
+            object_pairs_hook=_reject_duplicate_keys,
+            parse_constant=_reject_number,
+            parse_float=_reject_number,
         )
         match content:
             case {"group": str(), "fingerprint": str(head), "entries": [*entries]}:
-                digests = [_digest(entry) for entry in entries]
+                digests = [_get_digest(entry) for entry in entries]
             case _:
-                raise NoRecord("it has no group, fingerprint and entries")
+                raise InvalidAuditFileError("it has no group, fingerprint and entries")
     except RecursionError:
-        raise NoRecord("its parts are nested too deeply") from None
-    except NoRecord:
+        raise InvalidAuditFileError("its parts are nested too deeply") from None
+    except InvalidAuditFileError:
         raise
     except ValueError as error:
-        raise NoRecord("it is not the JSON of a record") from error
+        raise InvalidAuditFileError("it is not the JSON of a record") from error
     timestamps: dict[int, datetime] = {}
     for seq, entry in enumerate(entries, 1):
         if isinstance(entry, dict):
             if entry.get("seq") != seq:
-                raise Changed(f"entry {seq}, or one before it")
-            timestamps[seq] = _moment(entry.get("at"), seq)
-    hashes = list(accumulate(digests, audit_chain.link, initial=audit_chain.GENESIS_HASH))
+                raise AuditLogChangedError(f"entry {seq}, or one before it")
+            timestamps[seq] = _parse_timestamp(entry.get("at"), seq)
+    hashes = list(accumulate(digests, audit_chain.compute_chain_hash, initial=audit_chain.GENESIS_HASH))
     if hashes[-1] != head:
-        raise Changed("the entries do not lead to the fingerprint in the file")
-    return PublishedRecord(digests, hashes[1:], timestamps)
+        raise AuditLogChangedError("the entries do not lead to the fingerprint in the file")
+    return PublishedAuditLog(digests, hashes[1:], timestamps)
 
 
-def _digest(entry: Any) -> str:
+def _get_digest(entry: Any) -> str:
     if isinstance(entry, str) and _DIGEST.fullmatch(entry):
         return entry
     if isinstance(entry, dict):
-        return audit_chain.hash_entry(audit_chain.canonical(entry))
-    raise NoRecord("its entries are neither objects nor fingerprints")
+        return audit_chain.hash_entry(audit_chain.to_canonical_json(entry))
+    raise InvalidAuditFileError("its entries are neither objects nor fingerprints")
 
 
-def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     """Build a JSON object. A repeated key could show one value to people and another to programs."""
     values = dict(pairs)
     if len(values) != len(pairs):
-        raise NoRecord("a name stands twice in one of its objects")
+        raise InvalidAuditFileError("a name stands twice in one of its objects")
     return values
 
 
-def _refuse_number(number: str) -> NoReturn:
-    raise NoRecord("it has numbers that are not whole")
+def _reject_number(number: str) -> NoReturn:
+    raise InvalidAuditFileError("it has numbers that are not whole")
 
 
-def _moment(written: Any, seq: int) -> datetime:
+def _parse_timestamp(raw: Any, seq: int) -> datetime:
     try:
-        timestamp = datetime.fromisoformat(written)
+        timestamp = datetime.fromisoformat(raw)
     except (TypeError, ValueError):
         timestamp = None
     if timestamp is None or timestamp.tzinfo is None:
-        raise NoRecord(f"entry {seq} has no moment")
+        raise InvalidAuditFileError(f"entry {seq} has no moment")
     return timestamp
 
 
-def find_seen(record: PublishedRecord, seen: Fingerprint) -> int:
+def compare_with_checkpoint(log: PublishedAuditLog, checkpoint: AuditCheckpoint) -> int:
     """Check that an audit log still contains a saved hash.
 
     Args:
@@ -188,16 +191,16 @@ def find_seen(record: PublishedRecord, seen: Fingerprint) -> int:
     Raises:
         AuditLogChangedError: No entry has this hash.
     """
-    if seen.hash in record.hashes:
-        return record.hashes.index(seen.hash) + 1
-    if seen.seq is None:
-        raise Changed("no entry has this fingerprint")
-    if seen.seq > len(record.hashes):
-        raise Changed(f"entry {len(record.hashes) + 1} is missing")
-    raise Changed(f"entry {seen.seq}, or one before it")
+    if checkpoint.hash in log.hashes:
+        return log.hashes.index(checkpoint.hash) + 1
+    if checkpoint.seq is None:
+        raise AuditLogChangedError("no entry has this fingerprint")
+    if checkpoint.seq > len(log.hashes):
+        raise AuditLogChangedError(f"entry {len(log.hashes) + 1} is missing")
+    raise AuditLogChangedError(f"entry {checkpoint.seq}, or one before it")
 
 
-def compare(record: PublishedRecord, older: PublishedRecord) -> int:
+def compare_with_older_log(log: PublishedAuditLog, older: PublishedAuditLog) -> int:
     """Check that an audit log continues an older download of it.
 
     Args:
@@ -210,11 +213,11 @@ def compare(record: PublishedRecord, older: PublishedRecord) -> int:
     Raises:
         AuditLogChangedError: An entry differs, is missing, or is no longer public.
     """
-    for seq, (digest, older_digest) in enumerate(zip(record.digests, older.digests, strict=False), 1):
+    for seq, (digest, older_digest) in enumerate(zip(log.digests, older.digests, strict=False), 1):
         if digest != older_digest:
-            raise Changed(f"entry {seq}")
-        if seq in older.moments and seq not in record.moments:
-            raise Changed(f"entry {seq} could be read, and is hidden now")
-    if len(record.digests) < len(older.digests):
-        raise Changed(f"entry {len(record.digests) + 1} is missing")
+            raise AuditLogChangedError(f"entry {seq}")
+        if seq in older.timestamps and seq not in log.timestamps:
+            raise AuditLogChangedError(f"entry {seq} could be read, and is hidden now")
+    if len(log.digests) < len(older.digests):
+        raise AuditLogChangedError(f"entry {len(log.digests) + 1} is missing")
     return len(older.digests)

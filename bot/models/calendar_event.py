@@ -17,17 +17,17 @@ class CalendarEvent:
     sequence: int
     """The revision number, which increases with every change."""
     title: LazyText
-    starts: datetime
-    changed: datetime
-    began: datetime
+    starts_at: datetime
+    updated_at: datetime
+    created_at: datetime
     """When the underlying entity was created. The public sees only those created since the group became public."""
-    ends: datetime | None = None
+    ends_at: datetime | None = None
     """None for a point in time, such as a deadline."""
-    about: LazyText | None = None
-    cancelled: bool = False
-    people: tuple[str, ...] = ()
+    description: LazyText | None = None
+    is_canceled: bool = False
+    attendee_names: tuple[str, ...] = ()
     """The names of the people concerned. Empty means everyone."""
-    place: str = ""
+    location: str = ""
     """A room, or the link to a call. Only members see it."""
-    busy: bool = False
+    is_busy: bool = False
     """Whether the event blocks time in the attendees' calendars."""

@@ -49,15 +49,17 @@ class AppealStage:
 
     body: str
     """The person or body that decides, such as "the liaison"."""
-    within: timedelta | None = None
+    time_limit: timedelta | None = None
     """The time allowed at this stage, or None if the charter sets no limit."""
-    support: int = 1
+    min_supporters: int = 1
     """The number of people who must support an appeal to this body."""
 
     def __str__(self) -> str:
         """Return the text that `parse_appeal_stage` accepts: "the liaison with 3 people within 14 days"."""
-        support = f" with {self.support} people" if self.support > 1 else ""
-        return f"{self.body}{support}" + (f" within {written(self.within)}" if self.within else "")
+        support = f" with {self.min_supporters} people" if self.min_supporters > 1 else ""
+        return f"{self.body}{support}" + (
+            f" within {serialize_charter_value(self.time_limit)}" if self.time_limit else ""
+        )
 
 
 @frozen
@@ -65,24 +67,24 @@ class QuorumRule:
     """The quorum for a decision: a `share` of the group, which may drop to a smaller number after some time."""
 
     share: Fraction
-    after: timedelta | None = None
+    reduced_after: timedelta | None = None
     """How long a poll must be open before the reduced quorum applies. None means that it never does."""
-    few: int = 0
+    reduced_quorum: int = 0
     """The number of voters that is then enough. 0 means the default for the group's size."""
 
     def __str__(self) -> str:
         """Return the text that `parse_quorum_rule` accepts: "1/2, or 3 after 3 days"."""
-        if self.after is None:
+        if self.reduced_after is None:
             return str(self.share)
-        return f"{self.share}, or {self.few or _USUAL} after {written(self.after)}"
+        return f"{self.share}, or {self.reduced_quorum or _DEFAULT_QUORUM_TEXT} after {serialize_charter_value(self.reduced_after)}"
 
 
-_USUAL: Final = "the usual number"
+_DEFAULT_QUORUM_TEXT: Final = "the usual number"
 MIN_VOTERS: Final = 3
 """The smallest number of voters that any charter lets decide for a group."""
 
 
-def format_duration(length: timedelta) -> LazyText:
+def format_duration(duration: timedelta) -> LazyText:
     """Format a duration for a message, such as "14 days".
 
     Args:
@@ -91,13 +93,13 @@ def format_duration(length: timedelta) -> LazyText:
     Returns:
         Translatable text in days if the duration is a whole number of days, and otherwise in hours.
     """
-    hours = int(length.total_seconds()) // 3600
+    hours = int(duration.total_seconds()) // 3600
     if hours % 24:
         return Plural("{n} hour", "{n} hours", n=hours)
     return Plural("{n} day", "{n} days", n=hours // 24)
 
 
-def written(value: Any) -> str | int | list[str]:
+def serialize_charter_value(value: Any) -> str | int | list[str]:
     """Convert the value of a charter setting to the form that its parser accepts.
 
     Args:
@@ -122,17 +124,17 @@ def written(value: Any) -> str | int | list[str]:
 
 _DURATION: Final = r"([1-9][0-9]{0,4}) ?(h|hours?|d|days?|w|weeks?)"
 _SHARE: Final = r"([0-9]{1,6})(?:/([1-9][0-9]{0,5})|(%))?"
-_HOURS: Final = {"h": 1, "d": 24, "w": 168}
-LONGEST: Final = timedelta(days=400)
+_HOURS_PER_UNIT: Final = {"h": 1, "d": 24, "w": 168}
+MAX_CHARTER_DURATION: Final = timedelta(days=400)
 
 
-def _text(value: Any) -> str:
+def _parse_text(value: Any) -> str:
     if not isinstance(value, str) or not value.strip():
         raise ValueError("has to be words")
     return value.strip()
 
 
-def _one_of(*allowed: str) -> Callable[[Any], str]:
+def _make_choice_parser(*allowed: str) -> Callable[[Any], str]:
     def parse_choice(value: Any) -> str:
         if value not in allowed:
             raise ValueError(f"is one of: {', '.join(allowed)}")
@@ -141,25 +143,25 @@ def _one_of(*allowed: str) -> Callable[[Any], str]:
     return parse_choice
 
 
-def _duration(value: Any) -> timedelta:
-    match = re.fullmatch(_DURATION, _text(value))
+def _parse_duration(value: Any) -> timedelta:
+    match = re.fullmatch(_DURATION, _parse_text(value))
     if match is None:
         raise ValueError("is a number of hours, days or weeks, such as: 14 days")
-    duration = timedelta(hours=int(match[1]) * _HOURS[match[2][0]])
-    if duration > LONGEST:
-        raise ValueError(f"is at most {LONGEST.days} days")
+    duration = timedelta(hours=int(match[1]) * _HOURS_PER_UNIT[match[2][0]])
+    if duration > MAX_CHARTER_DURATION:
+        raise ValueError(f"is at most {MAX_CHARTER_DURATION.days} days")
     return duration
 
 
-def _share(value: Any) -> Fraction:
-    match = re.fullmatch(_SHARE, _text(value))
+def _parse_share(value: Any) -> Fraction:
+    match = re.fullmatch(_SHARE, _parse_text(value))
     share = Fraction(int(match[1]), 100 if match[3] else int(match[2] or 1)) if match else Fraction(0)
     if not 0 < share <= 1:
         raise ValueError("is a share above 0 and up to 1, such as: 1/3")
     return share
 
 
-def _whole(value: Any) -> int:
+def _parse_positive_int(value: Any) -> int:
     if isinstance(value, str) and value.isascii() and value.isdecimal() and len(value) < 6:
         value = int(value)
     if not isinstance(value, int) or isinstance(value, bool) or not 0 < value < 100_000:
@@ -170,7 +172,7 @@ def _whole(value: Any) -> int:
 _RATIO: Final = r"([0-9]{1,3}) ?: ?([1-9][0-9]{0,2})"
 
 
-def parse_ratio(typed: str) -> Fraction:
+def parse_ratio(text: str) -> Fraction:
     """Parse a majority ratio.
 
     Args:
@@ -182,14 +184,14 @@ def parse_ratio(typed: str) -> Fraction:
     Raises:
         ValueError: The text is not a ratio of at least 1:1.
     """
-    match = re.fullmatch(_RATIO, typed.strip())
+    match = re.fullmatch(_RATIO, text.strip())
     ratio = Fraction(int(match[1]), int(match[2])) if match else Fraction(0)
     if ratio < 1:
         raise ValueError("is a ratio of at least 1:1, such as: 3:1")
     return ratio
 
 
-def ratio_written(ratio: Fraction) -> str:
+def format_ratio(ratio: Fraction) -> str:
     """Format a majority ratio for `parse_ratio`.
 
     Args:
@@ -201,27 +203,27 @@ def ratio_written(ratio: Fraction) -> str:
     return f"{ratio.numerator}:{ratio.denominator}"
 
 
-def _ratio(value: Any) -> str:
-    return ratio_written(parse_ratio(_text(value)))
+def _normalize_ratio(value: Any) -> str:
+    return format_ratio(parse_ratio(_parse_text(value)))
 
 
-def _yes(value: Any) -> bool:
+def _parse_bool(value: Any) -> bool:
     if value not in (True, False, "yes", "no"):
         raise ValueError("is yes or no")
     return value in (True, "yes")
 
 
-def _words(value: Any) -> tuple[str, ...]:
+def _parse_text_list(value: Any) -> tuple[str, ...]:
     items = value.split(",") if isinstance(value, str) else value
     if not isinstance(items, list) or not items:
         raise ValueError("is a list of words")
-    return tuple(_text(item) for item in items)
+    return tuple(_parse_text(item) for item in items)
 
 
-_STEP: Final = r"(.+?)(?: with ([1-9][0-9]{0,2}) people)?(?: within (.+))?"
+_APPEAL_STAGE: Final = r"(.+?)(?: with ([1-9][0-9]{0,2}) people)?(?: within (.+))?"
 
 
-def read_step(typed: str) -> AppealStage:
+def parse_appeal_stage(text: str) -> AppealStage:
     """Parse one stage of the appeal process.
 
     Args:
@@ -233,20 +235,20 @@ def read_step(typed: str) -> AppealStage:
     Raises:
         ValueError: The text is empty, or its duration is invalid.
     """
-    match = re.fullmatch(_STEP, typed)
+    match = re.fullmatch(_APPEAL_STAGE, text)
     if match is None:
         raise ValueError("is who rules, such as: the liaison with 3 people within 14 days")
-    return AppealStage(match[1], _duration(match[3]) if match[3] else None, int(match[2] or 1))
+    return AppealStage(match[1], _parse_duration(match[3]) if match[3] else None, int(match[2] or 1))
 
 
-def _ladder(value: Any) -> tuple[AppealStage, ...]:
-    return tuple(map(read_step, _words(value)))
+def _parse_appeal_stages(value: Any) -> tuple[AppealStage, ...]:
+    return tuple(map(parse_appeal_stage, _parse_text_list(value)))
 
 
-_TURNOUT: Final = rf"(.+?)(?:, or ([1-9][0-9]{{0,4}}|{_USUAL}) after (.+))?"
+_QUORUM_RULE: Final = rf"(.+?)(?:, or ([1-9][0-9]{{0,4}}|{_DEFAULT_QUORUM_TEXT}) after (.+))?"
 
 
-def read_turnout(typed: Any) -> QuorumRule:
+def parse_quorum_rule(value: Any) -> QuorumRule:
     """Parse a quorum rule.
 
     Args:
@@ -258,31 +260,35 @@ def read_turnout(typed: Any) -> QuorumRule:
     Raises:
         ValueError: The value is not text, or its share or duration is invalid.
     """
-    match = re.fullmatch(_TURNOUT, _text(typed))
+    match = re.fullmatch(_QUORUM_RULE, _parse_text(value))
     if match is None:
         raise ValueError("is a share, and how many are enough later, such as: 1/2, or 3 after 3 days")
     if match[2] is None:
-        return QuorumRule(_share(match[1]))
-    return QuorumRule(_share(match[1]), _duration(match[3]), 0 if match[2] == _USUAL else int(match[2]))
+        return QuorumRule(_parse_share(match[1]))
+    return QuorumRule(
+        _parse_share(match[1]),
+        _parse_duration(match[3]),
+        0 if match[2] == _DEFAULT_QUORUM_TEXT else int(match[2]),
+    )
 
 
-BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
-    str: _text,
-    int | None: _whole,
-    bool | None: _yes,
-    timedelta | None: _duration,
-    Fraction | None: _share,
-    QuorumRule | None: read_turnout,
+PARSERS_BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {
+    str: _parse_text,
+    int | None: _parse_positive_int,
+    bool | None: _parse_bool,
+    timedelta | None: _parse_duration,
+    Fraction | None: _parse_share,
+    QuorumRule | None: parse_quorum_rule,
     NonResponsePolicy | None: NonResponsePolicy,
     AbstentionPolicy | None: AbstentionPolicy,
-    tuple[str, ...]: _words,
-    tuple[AppealStage, ...]: _ladder,
+    tuple[str, ...]: _parse_text_list,
+    tuple[AppealStage, ...]: _parse_appeal_stages,
 }
 """The parser for each type of setting. It accepts a value from a preset file or a user, and raises ValueError."""
-BY_NAME: Final[Mapping[str, Callable[[Any], Any]]] = {
-    "visibility": _one_of("open", "after", "secret"),
-    "reasons": _one_of("optional", "required"),
-    "openers": _one_of("member", "facilitator"),
-    "ratio": _ratio,
+PARSERS_BY_NAME: Final[Mapping[str, Callable[[Any], Any]]] = {
+    "visibility": _make_choice_parser("open", "after", "secret"),
+    "reasons": _make_choice_parser("optional", "required"),
+    "openers": _make_choice_parser("member", "facilitator"),
+    "ratio": _normalize_ratio,
 }
 """The parsers for individual settings, which take precedence over `PARSERS_BY_TYPE`."""

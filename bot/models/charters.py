@@ -18,28 +18,28 @@ from typing import Any, Final, get_type_hints
 
 from bot.frozen import frozen
 from bot.models.charter_values import (
-    BY_NAME,
-    BY_TYPE,
+    PARSERS_BY_NAME,
+    PARSERS_BY_TYPE,
     AbstentionPolicy,
     AppealStage,
     NonResponsePolicy,
     QuorumRule,
-    written,
+    serialize_charter_value,
 )
 
-Ruled = Mapping[str, str | int]
+RuleValues = Mapping[str, str | int]
 """The rules of a poll by name: {"method": "vote", "threshold": ">=2/3 of voting"}."""
 
-OVERRIDE: Final = "override"
+OVERRIDE_SOURCE: Final = "override"
 """The source of a value that the group chose itself."""
 
 
 class InvalidCharterError(ValueError):
     """A charter is invalid. The error names the `file`, the `key` in it and the `problem`."""
 
-    def __init__(self, file: str, key: str, wrong: str) -> None:
-        super().__init__(f"{file}: {key}: {wrong}")
-        self.file, self.key, self.wrong = file, key, wrong
+    def __init__(self, file: str, key: str, problem: str) -> None:
+        super().__init__(f"{file}: {key}: {problem}")
+        self.file, self.key, self.problem = file, key, problem
 
 
 @frozen(kw_only=True)
@@ -111,7 +111,7 @@ class PollPolicy:
     ladder: tuple[AppealStage, ...] = ()
     """The appeal stages: who responds to a challenge, and then who decides each appeal."""
 
-    def ruled(self, method: str) -> Ruled:
+    def to_rule_values(self, method: str) -> RuleValues:
         """Convert the counting settings to the rules of a poll.
 
         Args:
@@ -120,7 +120,7 @@ class PollPolicy:
         Returns:
             The method and the specified counting rules, by name.
         """
-        values = {name: getattr(self, name) for name in COUNTED}
+        values = {name: getattr(self, name) for name in COUNTING_SETTINGS}
         rules = {
             name: value if isinstance(value, int) else str(value) for name, value in values.items() if value
         }
@@ -132,16 +132,18 @@ class PollPolicy:
             rules["declared"] = 1
         return MappingProxyType({"method": method, **rules})
 
-    def given(self) -> Mapping[str, Any]:
+    def get_specified(self) -> Mapping[str, Any]:
         """Return the settings that are specified, by name."""
         values = {setting.name: getattr(self, setting.name) for setting in fields(self)}
         return {name: value for name, value in values.items() if value not in (None, "", ())}
 
-    def uncounted(self) -> PollPolicy:
+    def without_counting_rules(self) -> PollPolicy:
         """Return a copy in which the counting settings are unspecified."""
-        return PollPolicy(**{name: value for name, value in self.given().items() if name not in COUNTED})
+        return PollPolicy(
+            **{name: value for name, value in self.get_specified().items() if name not in COUNTING_SETTINGS}
+        )
 
-    def over(self, base: PollPolicy) -> PollPolicy:
+    def with_defaults(self, base: PollPolicy) -> PollPolicy:
         """Fill in the unspecified settings from another policy.
 
         Args:
@@ -150,14 +152,15 @@ class PollPolicy:
         Returns:
             The combined policy.
         """
-        return replace(base, **self.given())
+        return replace(base, **self.get_specified())
 
 
-READERS: Final = {
-    name: BY_NAME.get(name) or BY_TYPE[kind] for name, kind in get_type_hints(PollPolicy).items()
+SETTING_PARSERS: Final = {
+    name: PARSERS_BY_NAME.get(name) or PARSERS_BY_TYPE[kind]
+    for name, kind in get_type_hints(PollPolicy).items()
 }
 """The parser for each charter setting, by name. Each raises ValueError for an invalid value."""
-COUNTED: Final = (
+COUNTING_SETTINGS: Final = (
     "threshold",
     "quorum",
     "group_threshold",
@@ -191,7 +194,7 @@ class Charter:
     preset: str
     title: str
     document: str
-    terms: PollPolicy
+    policy: PollPolicy
     """The settings for all polls."""
     kinds: Mapping[str, PollPolicy] = field(default_factory=dict)
     """The settings that differ for each kind of poll."""
@@ -199,7 +202,7 @@ class Charter:
     sources: Mapping[str, str] = field(default_factory=dict)
     """The source of each setting, by key: "minimum", or "policy.minimum" for polls of the kind "policy"."""
 
-    def of(self, kind: str) -> PollPolicy:
+    def get_policy(self, kind: str) -> PollPolicy:
         """Return the effective settings for a kind of poll.
 
         A kind inherits its unspecified settings from the charter. If it has its own voting methods, it does
@@ -212,11 +215,13 @@ class Charter:
             KeyError: The charter has no such kind.
         """
         if not kind:
-            return self.terms
+            return self.policy
         kind_policy = self.kinds[kind]
-        return kind_policy.over(self.terms.uncounted() if kind_policy.methods else self.terms)
+        return kind_policy.with_defaults(
+            self.policy.without_counting_rules() if kind_policy.methods else self.policy
+        )
 
-    def source(self, name: str, kind: str = "") -> str:
+    def get_source(self, name: str, kind: str = "") -> str:
         """Return the source of the setting that applies to a kind of poll.
 
         Args:
@@ -228,7 +233,7 @@ class Charter:
         """
         return self.sources.get(f"{kind}.{name}") or self.sources.get(name, "")
 
-    def changed(self, kind: str, name: str, value: Any, source: str) -> Charter:
+    def with_setting(self, kind: str, name: str, value: Any, source: str) -> Charter:
         """Return a copy in which one setting has a new value.
 
         Args:
@@ -243,7 +248,7 @@ class Charter:
         key = f"{kind}.{name}" if kind else name
         sources = {**self.sources, key: source}
         if not kind:
-            return replace(self, terms=replace(self.terms, **{name: value}), sources=sources)
+            return replace(self, policy=replace(self.policy, **{name: value}), sources=sources)
         kinds = {**self.kinds, kind: replace(self.kinds[kind], **{name: value})}
         return replace(self, kinds=kinds, sources=sources)
 
@@ -253,20 +258,20 @@ class Charter:
             "preset": self.preset,
             "title": self.title,
             "document": self.document,
-            **self._with_sources(self.terms, ""),
+            **self._serialize_policy(self.policy, ""),
         }
         if self.kinds:
             data["kinds"] = {
-                kind: self._with_sources(policy, f"{kind}.") for kind, policy in self.kinds.items()
+                kind: self._serialize_policy(policy, f"{kind}.") for kind, policy in self.kinds.items()
             }
         if self.notes:
             data["notes"] = [{"text": note.text, "from": note.source} for note in self.notes]
         return data
 
-    def _with_sources(self, terms: PollPolicy, before: str) -> dict[str, Any]:
+    def _serialize_policy(self, policy: PollPolicy, prefix: str) -> dict[str, Any]:
         return {
-            name: {"is": written(value), "from": self.sources[f"{before}{name}"]}
-            for name, value in terms.given().items()
+            name: {"is": serialize_charter_value(value), "from": self.sources[f"{prefix}{name}"]}
+            for name, value in policy.get_specified().items()
         }
 
     @classmethod
@@ -279,10 +284,10 @@ class Charter:
         Raises:
             InvalidCharterError: The data is not a valid charter.
         """
-        return read(data, str(data.get("preset", "")))
+        return parse_charter(data, str(data.get("preset", "")))
 
 
-def read(data: Mapping[str, Any], file: str) -> Charter:
+def parse_charter(data: Mapping[str, Any], file: str) -> Charter:
     """Build a charter from the content of a preset file, or from the output of `Charter.to_json`.
 
     Args:
@@ -314,14 +319,14 @@ def read(data: Mapping[str, Any], file: str) -> Charter:
     def parse_setting(entry: Any, name: str, key: str) -> Any:
         raw = unwrap_value(entry, key)
         try:
-            value = READERS[name](raw)
+            value = SETTING_PARSERS[name](raw)
         except ValueError as error:
             raise InvalidCharterError(file, key, str(error)) from None
         sources[key] = entry["from"]
         return value
 
     def parse_policy(table: Mapping[str, Any], prefix: str) -> PollPolicy:
-        if unknown := table.keys() - READERS.keys():
+        if unknown := table.keys() - SETTING_PARSERS.keys():
             raise InvalidCharterError(file, prefix + min(unknown), "is not known")
         return PollPolicy(
             **{name: parse_setting(entry, name, prefix + name) for name, entry in table.items()}
@@ -330,13 +335,13 @@ def read(data: Mapping[str, Any], file: str) -> Charter:
     kinds = data.get("kinds", {})
     if not isinstance(kinds, Mapping) or not all(isinstance(table, Mapping) for table in kinds.values()):
         raise InvalidCharterError(file, "kinds", "is a table of tables")
-    if wrong := [kind for kind in kinds if not re.fullmatch(_KIND, kind)]:
+    if wrong := [kind for kind in kinds if not re.fullmatch(_KIND_NAME, kind)]:
         raise InvalidCharterError(file, f"kinds.{wrong[0]}", "is a short word in small letters")
     charter = Charter(
         preset=get_text("preset"),
         title=get_text("title"),
         document=get_text("document"),
-        terms=parse_policy({name: value for name, value in data.items() if name not in _HEAD}, ""),
+        policy=parse_policy({name: value for name, value in data.items() if name not in _METADATA_KEYS}, ""),
         kinds={kind: parse_policy(table, f"{kind}.") for kind, table in kinds.items()},
         notes=tuple(
             CharterNote(str(unwrap_value(note, "notes", "text")), note["from"])
@@ -344,23 +349,23 @@ def read(data: Mapping[str, Any], file: str) -> Charter:
         ),
         sources=sources,
     )
-    _check(charter, file)
+    _validate_charter(charter, file)
     return charter
 
 
-def _check(charter: Charter, file: str) -> None:
+def _validate_charter(charter: Charter, file: str) -> None:
     """Raise InvalidCharterError if a required setting is missing or the durations contradict each other."""
     for name in ("methods", "silence", "abstention"):
-        if not getattr(charter.terms, name):
+        if not getattr(charter.policy, name):
             raise InvalidCharterError(file, name, "is needed")
     for kind in ("", *charter.kinds):
-        policy, key = charter.of(kind), f"{kind}.usual" if kind else "usual"
+        policy, key = charter.get_policy(kind), f"{kind}.usual" if kind else "usual"
         if policy.minimum and policy.usual and policy.usual < policy.minimum:
             raise InvalidCharterError(file, key, "is shorter than the minimum")
 
 
-_HEAD: Final = ("preset", "title", "document", "kinds", "notes")
-_KIND: Final = r"[a-z][a-z0-9-]{0,29}"
+_METADATA_KEYS: Final = ("preset", "title", "document", "kinds", "notes")
+_KIND_NAME: Final = r"[a-z][a-z0-9-]{0,29}"
 
 
 @lru_cache(maxsize=64)

@@ -20,9 +20,9 @@ from bot.models.notifications import DAY, NotificationFrequency, NotificationSch
 WEEK: Final = timedelta(days=7)
 REMINDER_WINDOW: Final = timedelta(days=6)
 """The planner must see an inbox item this long before its deadline. Reminders are never sent earlier."""
-NEW_WINDOW: Final = timedelta(days=8)
+NEW_ITEM_WINDOW: Final = timedelta(days=8)
 """The planner must see a new inbox item for this long, because some people get one message a week."""
-MAX_PLANNED: Final = 200
+MAX_PLANNED_ITEMS: Final = 200
 """The maximum number of items of one kind that a feature lists for the planner. The inbox shows far fewer."""
 TIME_TO_ACT: Final = timedelta(hours=2)
 """A regular message that leaves less time before the deadline is too late."""
@@ -57,7 +57,7 @@ class DeliveryState(StrEnum):
     DROPPED = "dropped"
 
 
-class Reason(StrEnum):
+class DeliveryReason(StrEnum):
     """The reason why a notification is sent at a given time, or is not sent."""
 
     SCHEDULED = "scheduled"
@@ -81,10 +81,10 @@ class Reason(StrEnum):
     REJECTED = "rejected"
 
 
-SendTime = tuple[datetime, Reason]
+SendTime = tuple[datetime, DeliveryReason]
 
 
-def get_reminder_time(rhythm: NotificationSchedule, after: datetime, deadline: datetime) -> SendTime:
+def get_reminder_time(schedule: NotificationSchedule, after: datetime, deadline: datetime) -> SendTime:
     """Return the least disturbing time for a reminder that leaves time to act.
 
     This is the first that is still ahead of: the last regular message before the day of the deadline; the last day
@@ -99,22 +99,22 @@ def get_reminder_time(rhythm: NotificationSchedule, after: datetime, deadline: d
         The time, and the reason for the delivery log.
     """
     after = max(after, deadline - REMINDER_WINDOW)
-    working_days = replace(rhythm, often=NotificationFrequency.DAILY)
-    all_days = replace(working_days, quiet=frozenset())
+    working_days = replace(schedule, frequency=NotificationFrequency.DAILY)
+    all_days = replace(working_days, quiet_days=frozenset())
     # A deadline at midnight belongs to the day that it ends.
-    day_before = rhythm.day(deadline - datetime.resolution) - DAY
+    day_before = schedule.get_local_date(deadline - datetime.resolution) - DAY
     candidates = (
-        (rhythm.get_last_by(day_before), Reason.BEFORE_DEADLINE),
-        (working_days.get_last_by(day_before), Reason.BEFORE_DEADLINE),
-        (working_days.next(after), Reason.DEADLINE_NEAR),
-        (all_days.get_last_by(day_before), Reason.DEADLINE_NEAR),
-        (all_days.next(after), Reason.DEADLINE_NEAR),
+        (schedule.get_last_by(day_before), DeliveryReason.BEFORE_DEADLINE),
+        (working_days.get_last_by(day_before), DeliveryReason.BEFORE_DEADLINE),
+        (working_days.get_next_after(after), DeliveryReason.DEADLINE_NEAR),
+        (all_days.get_last_by(day_before), DeliveryReason.DEADLINE_NEAR),
+        (all_days.get_next_after(after), DeliveryReason.DEADLINE_NEAR),
     )
     in_time = (candidate for candidate in candidates if after < candidate[0] <= deadline - TIME_TO_ACT)
-    return next(in_time, (after, Reason.DEADLINE_NEAR))
+    return next(in_time, (after, DeliveryReason.DEADLINE_NEAR))
 
 
-def counts_as_reminder(rhythm: NotificationSchedule, sent_at: datetime, deadline: datetime) -> bool:
+def counts_as_reminder(schedule: NotificationSchedule, sent_at: datetime, deadline: datetime) -> bool:
     """Return whether a message was close enough to a deadline to be its reminder: at most one day early.
 
     Args:
@@ -122,12 +122,12 @@ def counts_as_reminder(rhythm: NotificationSchedule, sent_at: datetime, deadline
         sent_at: When the message was sent.
         deadline: When the item is due.
     """
-    planned_at, _ = get_reminder_time(rhythm, deadline - REMINDER_WINDOW, deadline)
-    return rhythm.day(sent_at) >= rhythm.day(planned_at) - DAY
+    planned_at, _ = get_reminder_time(schedule, deadline - REMINDER_WINDOW, deadline)
+    return schedule.get_local_date(sent_at) >= schedule.get_local_date(planned_at) - DAY
 
 
-def meet_deadline(
-    rhythm: NotificationSchedule, after: datetime, deadline: datetime | None, preferred: SendTime
+def advance_for_deadline(
+    schedule: NotificationSchedule, after: datetime, deadline: datetime | None, preferred: SendTime
 ) -> SendTime:
     """Return the preferred time, or the time for a reminder if that is earlier.
 
@@ -139,11 +139,11 @@ def meet_deadline(
     """
     if deadline is None:
         return preferred
-    return min(preferred, get_reminder_time(rhythm, after, deadline), key=lambda time: time[0])
+    return min(preferred, get_reminder_time(schedule, after, deadline), key=lambda time: time[0])
 
 
 def get_regular_time(
-    rhythm: NotificationSchedule, after: datetime, rest_after: datetime | None = None
+    schedule: NotificationSchedule, after: datetime, rest_after: datetime | None = None
 ) -> SendTime:
     """Return the time of the next regular message.
 
@@ -153,14 +153,17 @@ def get_regular_time(
         rest_after: The time of their last message. That day and the next are skipped, unless the message would then
             be more than a week away. None skips nothing.
     """
-    first = rested = rhythm.next(after)
-    while rest_after is not None and rhythm.day(rested) <= rhythm.day(rest_after) + DAY:
-        rested = rhythm.next(rested)
-    return rested if rested <= after + WEEK else first, Reason.NEXT_MESSAGE
+    first = rested = schedule.get_next_after(after)
+    while (
+        rest_after is not None
+        and schedule.get_local_date(rested) <= schedule.get_local_date(rest_after) + DAY
+    ):
+        rested = schedule.get_next_after(rested)
+    return rested if rested <= after + WEEK else first, DeliveryReason.NEXT_MESSAGE
 
 
 def get_urgent_time(
-    rhythm: NotificationSchedule, after: datetime, last_message_at: datetime | None
+    schedule: NotificationSchedule, after: datetime, last_message_at: datetime | None
 ) -> SendTime:
     """Return the time for an item that someone else is waiting for.
 
@@ -171,13 +174,15 @@ def get_urgent_time(
         after: The earliest acceptable time.
         last_message_at: The time of their last message, or None if they have had none.
     """
-    if is_daytime(rhythm, after) and not _is_same_day(rhythm, last_message_at, after):
-        return after, Reason.URGENT
-    return replace(rhythm, often=NotificationFrequency.DAILY).next(after), Reason.URGENT
+    if is_daytime(schedule, after) and not _is_same_day(schedule, last_message_at, after):
+        return after, DeliveryReason.URGENT
+    return replace(schedule, frequency=NotificationFrequency.DAILY).get_next_after(
+        after
+    ), DeliveryReason.URGENT
 
 
 def get_result_time(
-    rhythm: NotificationSchedule, after: datetime, last_message_at: datetime | None
+    schedule: NotificationSchedule, after: datetime, last_message_at: datetime | None
 ) -> SendTime:
     """Return the time for emailing a result.
 
@@ -188,15 +193,15 @@ def get_result_time(
         after: The earliest acceptable time.
         last_message_at: The time of their last message, or None if they have had none.
     """
-    today = rhythm.get_last_by(rhythm.day(after))
-    is_unused = _is_same_day(rhythm, today, after) and not _is_same_day(rhythm, last_message_at, after)
-    if is_unused and today <= after and is_daytime(rhythm, after):
-        return after, Reason.NEXT_MESSAGE
-    return get_regular_time(rhythm, after)
+    today = schedule.get_last_by(schedule.get_local_date(after))
+    is_unused = _is_same_day(schedule, today, after) and not _is_same_day(schedule, last_message_at, after)
+    if is_unused and today <= after and is_daytime(schedule, after):
+        return after, DeliveryReason.NEXT_MESSAGE
+    return get_regular_time(schedule, after)
 
 
 def get_overdue_repeat_time(
-    rhythm: NotificationSchedule, after: datetime, last_notified_at: datetime
+    schedule: NotificationSchedule, after: datetime, last_notified_at: datetime
 ) -> SendTime:
     """Return the last regular message within a week of the previous notice, or the next one if that has passed.
 
@@ -205,8 +210,8 @@ def get_overdue_repeat_time(
         after: The earliest acceptable time.
         last_notified_at: When they were last told that the item is overdue.
     """
-    day = rhythm.day(last_notified_at) + WEEK
-    return max(rhythm.get_last_by(day), rhythm.next(after)), Reason.NEXT_MESSAGE
+    day = schedule.get_local_date(last_notified_at) + WEEK
+    return max(schedule.get_last_by(day), schedule.get_next_after(after)), DeliveryReason.NEXT_MESSAGE
 
 
 def get_earliest_update_time(last_notified_at: datetime, deadline: datetime) -> datetime:
@@ -219,15 +224,15 @@ def get_earliest_update_time(last_notified_at: datetime, deadline: datetime) -> 
     return min(last_notified_at + UPDATE_INTERVAL, deadline - LAST_UPDATE_MARGIN)
 
 
-def is_daytime(rhythm: NotificationSchedule, at: datetime) -> bool:
+def is_daytime(schedule: NotificationSchedule, when: datetime) -> bool:
     """Return whether a message at this time would not wake the person.
 
     Args:
         schedule: The person's schedule, which supplies the time zone.
         when: The time to test.
     """
-    return at.astimezone(get_timezone(rhythm.zone)).hour in DAYTIME_HOURS
+    return when.astimezone(get_timezone(schedule.timezone)).hour in DAYTIME_HOURS
 
 
-def _is_same_day(rhythm: NotificationSchedule, first: datetime | None, second: datetime) -> bool:
-    return first is not None and rhythm.day(first) == rhythm.day(second)
+def _is_same_day(schedule: NotificationSchedule, first: datetime | None, second: datetime) -> bool:
+    return first is not None and schedule.get_local_date(first) == schedule.get_local_date(second)

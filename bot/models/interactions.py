@@ -25,40 +25,40 @@ class RequestSource(StrEnum):
 
     SLASH = "slash"
     LINE = "line"
-    PRESS = "press"
+    CLICK = "press"
     FORM = "form"
     SHORTCUT = "shortcut"
     PAGE = "page"
     """A web page was opened."""
-    CLOCK = "clock"
-    PLACE = "place"
+    SCHEDULER = "clock"
+    PLATFORM_EVENT = "place"
 
 
 class SystemActor(StrEnum):
     """The author of a request that does not come from an account."""
 
     PUBLIC = "public"
-    CLOCK = "clock"
-    PLACE = "place"
+    SCHEDULER = "clock"
+    PLATFORM = "place"
     """A platform that reports an event in a workspace."""
 
 
 class UserGroupFailure(StrEnum):
     """The reason why the members of a user group could not be listed."""
 
-    NEVER = "never"
+    UNSUPPORTED = "never"
     """The platform does not list them."""
     DENIED = "denied"
     """The bot lacks a permission, which an operator can grant."""
-    GONE = "gone"
+    DELETED = "gone"
     DISABLED = "disabled"
-    LARGE = "large"
+    TOO_LARGE = "large"
     """It has more than `MAX_USER_GROUP_SIZE` members."""
     FAILED = "failed"
     """The platform is temporarily unavailable."""
 
 
-MOST_IN_USER_GROUP = 2000
+MAX_USER_GROUP_SIZE = 2000
 """The same limit as for the lines of a pasted member list."""
 
 
@@ -70,17 +70,17 @@ class UserGroup:
     """The name by which people mention it: "@civil"."""
     accounts: Mapping[AccountRef, str] = field(default_factory=dict)
     """The members who can take part, with their display names."""
-    left_out: tuple[str, ...] = ()
+    excluded_names: tuple[str, ...] = ()
     """The names of the bots and deactivated users in it."""
-    unsure: int = 0
+    unknown_count: int = 0
     """The number of further members whom the platform did not identify."""
-    unread: UserGroupFailure | None = None
+    failure: UserGroupFailure | None = None
     """Why its members could not be listed, or None if they were."""
-    lacks: str = ""
+    missing_permission: str = ""
     """The platform's name for the permission that the bot needs to list the members."""
-    mark: str = ""
+    platform_role_id: str = ""
     """Its id, if it can be used in a role mapping."""
-    people: int = 0
+    member_count: int = 0
     """The number of its members, which may be known even if they cannot be listed."""
 
 
@@ -145,16 +145,16 @@ class PlatformInfo:
 
     name: str = ""
     """The author's display name."""
-    mail: str = ""
+    email: str = ""
     """The author's email address, if they have verified it in the browser."""
-    current: bool = False
+    is_name_current: bool = False
     """Whether `name` is their current name throughout the platform, and so replaces the stored one."""
-    sighting: MemberStatus | None = None
+    member_status: MemberStatus | None = None
     """The status of the author, or of the subject of a platform event. None if the platform reports none."""
     locale: str = ""
-    zone: str = ""
+    timezone: str = ""
     """The author's IANA time zone, if the platform reports it."""
-    administrator: bool = False
+    is_admin: bool = False
     """Whether the author administers the workspace."""
     auth: AuthLevel = AuthLevel.VERIFIED
     """What the adapter knows of the credential. Handlers use `CommandContext.auth`, which also considers the
@@ -162,23 +162,23 @@ class PlatformInfo:
     """
     has_forms: bool = True
     """Whether a form can be shown. If not, an inexact line is confirmed with a button."""
-    may_start: bool = True
+    can_create_group: bool = True
     """Whether the author may create a group in the channel."""
-    channel: str = ""
+    channel_name: str = ""
     """The platform's name for the channel."""
-    needs_to_see: str = ""
+    missing_view_permission: str = ""
     """The permission that the bot lacks to list the members of a private channel."""
-    takes_no_messages: bool = False
+    is_forum: bool = False
     """Whether the channel holds only threads, so that nothing can be posted in it directly. Not always reported."""
-    picks_roles: bool = False
+    has_role_picker: bool = False
     """Whether a form can offer the workspace's roles or user groups."""
-    picks_from: str = ""
+    channel_picker_workspace: str = ""
     """The workspace whose channels a form can offer, even in a private conversation. Empty if it cannot."""
-    lacks: str = ""
+    missing_post_permission: str = ""
     """The platform's name for the permission that the bot lacks to post in the channel. Not always reported."""
-    rings_roles: bool = True
+    can_notify_roles: bool = True
     """Whether mentioning a role or user group notifies its members."""
-    may_pin: bool = True
+    can_pin: bool = True
     """Whether the bot may pin messages in the channel."""
     permalink: str = ""
     mentions: Mapping[str, AccountRef] = field(default_factory=dict)
@@ -193,11 +193,11 @@ class PlatformInfo:
     """The mentioned user groups, keyed by their text. They are fetched only for commands that accept one."""
 
     @property
-    def is_here(self) -> bool:
+    def is_present(self) -> bool:
         """Whether the platform confirms that the author is in the channel or workspace."""
-        return self.sighting is not None and self.sighting.here is True
+        return self.member_status is not None and self.member_status.is_present is True
 
-    def called(self, account: AccountRef) -> str:
+    def get_display_name(self, account: AccountRef) -> str:
         """Return the name of a mentioned account, or its platform id if the name is unknown.
 
         Args:
@@ -206,7 +206,7 @@ class PlatformInfo:
         return self.names.get(account) or account.user
 
 
-def handle(name: str) -> str:
+def format_handle(name: str) -> str:
     """Format a display name as a one-word handle.
 
     Args:
@@ -215,10 +215,12 @@ def handle(name: str) -> str:
     Returns:
         A handle such as "@Ana-Diaz".
     """
-    return "@" + _NO_HANDLE.sub("-", name).strip("-.")
+    return "@" + _INVALID_IN_HANDLE.sub("-", name).strip("-.")
 
 
-def mention(account: AccountRef, name: str, known: dict[str, AccountRef], taken: Container[str] = ()) -> str:
+def assign_handle(
+    account: AccountRef, name: str, mentions: dict[str, AccountRef], taken: Container[str] = ()
+) -> str:
     """Choose a unique handle for a mentioned account, and record it.
 
     Args:
@@ -230,18 +232,18 @@ def mention(account: AccountRef, name: str, known: dict[str, AccountRef], taken:
     Returns:
         The handle, with a numeric suffix if another account has the same one.
     """
-    base = handle(name)
+    base = format_handle(name)
     if base == "@":
         base = f"@{account.user}"
     candidate, number = base, 1
-    while candidate in taken or known.get(candidate, account) != account:
+    while candidate in taken or mentions.get(candidate, account) != account:
         number += 1
         candidate = f"{base}-{number}"
-    known[candidate] = account
+    mentions[candidate] = account
     return candidate
 
 
-_NO_HANDLE = re.compile(r"[\s<>@&;:|,\"'“”„«»]+")
+_INVALID_IN_HANDLE = re.compile(r"[\s<>@&;:|,\"'“”„«»]+")
 
 
 @frozen
@@ -256,14 +258,14 @@ class Request:
     line: str = ""
     """The typed text. If it is empty, `path` and `arguments` apply."""
     path: str = ""
-    given: Mapping[str, str] = field(default_factory=dict)
+    arguments: Mapping[str, str] = field(default_factory=dict)
     """Unparsed values by parameter name."""
-    known: PlatformInfo = PlatformInfo()
+    platform_info: PlatformInfo = PlatformInfo()
     card: MessageRef | None = None
     """The message whose button was clicked, if any."""
     draft: str = ""
     """The key of the draft that a submitted form continues."""
-    on_answer: bool = False
+    is_on_reply: bool = False
     """Whether the click was on a private reply. Unlike a card, that may concern a group in another channel."""
 
 
@@ -272,14 +274,14 @@ class UserLocale:
     """The supported language and the IANA time zone in which text is rendered."""
 
     language: str = "en"
-    zone: str = "UTC"
+    timezone: str = "UTC"
     now: datetime | None = field(default=None, compare=False)
     """The time of rendering, if known. Short dates omit the current year."""
-    reads: str = ""
+    unsupported_locale: str = ""
     """The user's own locale, if its language is not supported. Members may have translated a question into it."""
 
 
-UNKNOWN_READER = UserLocale()
+UNSET_LOCALE = UserLocale()
 """The placeholder in a reply, until the engine sets the recipient's locale."""
 
 
@@ -289,7 +291,7 @@ class Attachment:
 
     name: str
     text: str
-    beside: tuple[Block, ...] = ()
+    caption: tuple[Block, ...] = ()
     """The message that accompanies the file in a chat. A chat without file uploads shows the reply's blocks
     instead.
     """
@@ -300,42 +302,42 @@ class Reply:
     """The engine's private response to a request."""
 
     blocks: tuple[Block, ...]
-    why: ErrorCode | None = None
+    error_code: ErrorCode | None = None
     """Why the request was rejected, or None if it was accepted."""
-    faults: tuple[FieldError, ...] = ()
-    reader: UserLocale = UNKNOWN_READER
+    field_errors: tuple[FieldError, ...] = ()
+    locale: UserLocale = UNSET_LOCALE
     """Set by the engine. A handler sets it only if it has just changed the language or the time zone."""
-    instead: tuple[Block, ...] = ()
+    stored_blocks: tuple[Block, ...] = ()
     """What is stored in place of a reply that may be shown only once. A repeated request gets these blocks."""
-    window: LazyText | None = None
+    modal_title: LazyText | None = None
     """The title of the Slack modal that shows the reply, at most 24 characters. None sends a message."""
-    group: str = ""
+    group_name: str = ""
     """The name of the request's group. The engine sets this and the other `group_` fields."""
-    address: str = ""
+    group_slug: str = ""
     """The slug of the group's web page, or "" if it has none."""
-    terms: str = ""
+    group_terms: str = ""
     """The group's participation policy."""
-    zone: str = "UTC"
-    entry: ListItem | None = None
+    group_timezone: str = "UTC"
+    list_item: ListItem | None = None
     """The entity that a page shows or that was just created, as it appears in lists. Citations are built from it."""
-    file: Attachment | None = None
+    attachment: Attachment | None = None
     """The same content as a file, for platforms that can offer one."""
-    brief: LazyText | None = None
+    summary_line: LazyText | None = None
     """The line that replaces an item in the daily message after a click on one of its buttons.
 
     An example is "You voted yes: Send the draft?". None uses the first paragraph of the reply.
     """
-    otherwise: Button | None = None
+    undo_button: Button | None = None
     """What the `undo` command offers afterwards if the reply has no **Undo** button: "Take my vote back"."""
-    opens: str = ""
+    draft_to_open: str = ""
     """The key of a draft whose form opens instead of this reply."""
-    is_farewell: bool = False
+    is_user_erased: bool = False
     """Whether the request erased its author, so that nothing more may be stored about them."""
-    posts: tuple[tuple[ChannelRef, MessageContent, bool], ...] = ()
+    messages: tuple[tuple[ChannelRef, MessageContent, bool], ...] = ()
     """For API clients: the new messages that the token's owner may read, as (channel, content, is an edit)."""
 
     @classmethod
-    def of(cls, text: LazyText, *buttons: Button) -> Reply:
+    def from_text(cls, text: LazyText, *buttons: Button) -> Reply:
         """Build a reply of one paragraph.
 
         Args:
@@ -347,7 +349,7 @@ class Reply:
     @property
     def accepted(self) -> bool:
         """Whether the request succeeded."""
-        return self.why is None
+        return self.error_code is None
 
 
 @frozen
@@ -356,7 +358,7 @@ class Suggestion:
 
     value: str
     label: LazyText
-    about: LazyText | None = None
+    description: LazyText | None = None
     """Shown below the label in forms that have room for it."""
 
 
@@ -364,13 +366,13 @@ class FieldType(StrEnum):
     """The input control of a form field."""
 
     TEXT = "text"
-    LONG = "long"
+    LONG_TEXT = "long"
     """Text of several lines."""
-    MENU = "menu"
-    SEVERAL = "several"
+    SELECT = "menu"
+    MULTI_SELECT = "several"
     RADIO = "radio"
-    TICKS = "ticks"
-    DATE = "date"
+    CHECKBOXES = "ticks"
+    DATETIME = "date"
     """A day and a time of day."""
     DAY = "day"
     PERSON = "person"
@@ -393,18 +395,18 @@ class FormField:
     - "+secret+advisory" has a checkbox for each of two boolean parameters.
     """
     label: LazyText
-    input: FieldType = FieldType.TEXT
+    field_type: FieldType = FieldType.TEXT
     required: bool = False
     hint: LazyText | None = None
     value: str = ""
     """The initial value, as a user would type it."""
     choices: tuple[Suggestion, ...] = ()
-    at: datetime | None = None
+    initial_datetime: datetime | None = None
     """For a date field, the time that `value` denotes."""
     accounts: tuple[AccountRef, ...] = ()
     """For a people field, the accounts that `value` mentions."""
-    fault: LazyText | None = None
-    most: int = 300
+    error: LazyText | None = None
+    max_length: int = 300
     """In characters."""
 
 
@@ -438,7 +440,7 @@ def fields_to_arguments(fields: Mapping[str, str]) -> dict[str, str]:
     return arguments
 
 
-SEND = Text("Send")
+DEFAULT_SUBMIT_LABEL = Text("Send")
 
 
 @frozen
@@ -451,27 +453,27 @@ class Form:
     fields: tuple[FormField, ...]
     """At most five (Discord)."""
     draft: str
-    question: LazyText | None = None
+    subtitle: LazyText | None = None
     """The subject, if the title alone does not name it: the question of a poll, for example."""
-    submit: LazyText = SEND
-    submits: tuple[str, tuple[Suggestion, ...]] = ("", ())
+    submit_label: LazyText = DEFAULT_SUBMIT_LABEL
+    extra_submit_buttons: tuple[str, tuple[Suggestion, ...]] = ("", ())
     """Further submit buttons on a web page: the name of a parameter, and the value that each button gives it."""
-    faults: tuple[FieldError, ...] = ()
-    reader: UserLocale = UserLocale()
-    kept: tuple[tuple[str, str], ...] = ()
+    field_errors: tuple[FieldError, ...] = ()
+    locale: UserLocale = UserLocale()
+    draft_values: tuple[tuple[str, str], ...] = ()
     """The (parameter, value) pairs in the draft that a button chose or that have no field."""
-    carries: tuple[tuple[str, str], ...] = ()
+    hidden_values: tuple[tuple[str, str], ...] = ()
     """The values of hidden parameters that are submitted with the form, such as the text version that it showed."""
 
-    def map_fields(self, change: Callable[[FormField], FormField]) -> Form:
+    def map_fields(self, transform: Callable[[FormField], FormField]) -> Form:
         """Return a copy with every field transformed.
 
         Args:
             transform: Returns the replacement for a field.
         """
-        return replace(self, fields=tuple(map(change, self.fields)))
+        return replace(self, fields=tuple(map(transform, self.fields)))
 
-    def filled(self, values: Mapping[str, str]) -> Form:
+    def with_initial_values(self, values: Mapping[str, str]) -> Form:
         """Return a copy whose empty fields are filled in. Values that the user typed are kept.
 
         Args:
@@ -507,45 +509,45 @@ class MessageContent:
     """
 
     blocks: tuple[Block, ...]
-    reader: UserLocale
+    locale: UserLocale
     nonce: str = ""
     """An id that is the same for every attempt to send the message."""
-    card: bool = False
+    is_card: bool = False
     """Whether it shows one entity, to which all its buttons belong. Otherwise they belong to the blocks above them.
     """
-    doubted: bool = False
+    may_be_duplicate: bool = False
     """Whether an earlier attempt may have partly succeeded, so that the gateway must check before it posts."""
-    push: LazyText | None = None
+    notification_text: LazyText | None = None
     """The line that push notifications show and screen readers read first. None uses the first block."""
-    answers: MessageRef | None = None
+    reply_to: MessageRef | None = None
     """The card in the same channel, or the inbound email, to which this message replies.
 
     In a reply to an email, the first button leads to the page and the second unsubscribes.
     """
-    sender: str = ""
+    inviter_name: str = ""
     """For an invitation, who sent it. The first button accepts and the second opts out."""
-    groups: tuple[int, ...] = ()
+    group_ids: tuple[int, ...] = ()
     """The groups that it concerns. A single group is shown as the sender of an email.
 
     If it is empty, the groups of the buttons apply, except in an invitation.
     """
     public_page: str = ""
     """The path of a public page. An email links to it, and is safe to forward."""
-    asks_several: bool = False
+    has_multiple_questions: bool = False
     """Whether it asks more than one question, so that a reply of "yes" would be ambiguous."""
     is_silent: bool = False
     """Whether it is posted without a notification sound, on platforms that support that."""
-    deleted_after: timedelta | None = None
+    delete_after: timedelta | None = None
     """How long after posting it is deleted. Not for cards, which are deleted when they have no content."""
     is_pinned: bool = False
     """Whether it is pinned in its channel, if the bot has that permission."""
     thread: str = ""
     """The thread in which a new message is posted. In a forum, a message without a thread starts one."""
-    standing: Tone | None = None
+    status_tone: Tone | None = None
     """The status of a poll, which a forum shows on its post."""
-    bearers: tuple[AccountRef, ...] = ()
+    role_holders: tuple[AccountRef, ...] = ()
     """For a role assignment: exactly the accounts that should have the role."""
-    rings: tuple[str, ...] = ()
+    notified_role_ids: tuple[str, ...] = ()
     """The roles or user groups that a new message notifies."""
     is_sign_in: bool = False
     """The link of this email starts a session at `AuthLevel.VERIFIED`."""
@@ -553,9 +555,9 @@ class MessageContent:
     """Set for an email to an address that belongs to no account."""
     webhook: WebhookRequest | None = None
     """For a webhook: the request that is sent instead of the blocks."""
-    once_posted: str = ""
+    on_posted_command: str = ""
     """The path of a scheduler command that runs for the same subject after the first successful post."""
-    dates: tuple[CalendarEvent, ...] = ()
+    calendar_events: tuple[CalendarEvent, ...] = ()
     """The events that it invites to. Emails attach them as an iCalendar file."""
     mentioned: frozenset[str] | None = None
     """For the delivery log: the keys of the notifications that it still mentions. None means all that it carries."""

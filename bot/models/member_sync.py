@@ -13,16 +13,16 @@ class MemberStatus:
     """What a platform reports about one account in a channel or a whole workspace."""
 
     account: AccountRef
-    here: bool | None = None
+    is_present: bool | None = None
     """Whether the account is there, or None if that is not reported."""
-    marks: frozenset[str] = frozenset()
+    role_ids: frozenset[str] = frozenset()
     """The roles or user groups that the account has."""
-    lost: frozenset[str] | None = frozenset()
+    absent_role_ids: frozenset[str] | None = frozenset()
     """The roles that the account is known not to have. None means all that are not in `role_ids`."""
-    since: datetime | None = None
+    joined_at: datetime | None = None
     """When the account joined the server, if the platform reports it."""
 
-    def has(self, mark: str) -> bool | None:
+    def has_role(self, role_id: str) -> bool | None:
         """Check whether the account has a role or user group.
 
         Args:
@@ -31,16 +31,16 @@ class MemberStatus:
         Returns:
             True or False, or None if the platform did not report it.
         """
-        if mark in self.marks:
+        if role_id in self.role_ids:
             return True
-        return False if self.lost is None or mark in self.lost else None
+        return False if self.absent_role_ids is None or role_id in self.absent_role_ids else None
 
 
 @frozen
 class SyncRequest:
     """A query to a platform: how many people have these roles, and which of these accounts are in the channel."""
 
-    where: ChannelRef
-    marks: tuple[str, ...]
+    channel: ChannelRef
+    role_ids: tuple[str, ...]
     accounts: tuple[AccountRef, ...]
     """If it is empty, only the holders of the roles are counted."""

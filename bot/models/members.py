@@ -33,17 +33,17 @@ class Role(StrEnum):
 _RANKS = {role: rank for rank, role in enumerate(Role)}
 
 
-def higher(role: Role, lent: Role | None) -> Role:
+def get_effective_role(role: Role, temporary_role: Role | None) -> Role:
     """Return the higher of a member's own role and their temporary role.
 
     Args:
         role: The permanent role.
         temporary_role: The temporary role, or None if they have none.
     """
-    return lent if lent is not None and lent.rank > role.rank else role
+    return temporary_role if temporary_role is not None and temporary_role.rank > role.rank else role
 
 
-ROLE_WORDS: Final[Mapping[str, Role]] = MappingProxyType(
+ROLE_ALIASES: Final[Mapping[str, Role]] = MappingProxyType(
     dict.fromkeys(
         "chair chairs facilitators".split(),
         Role.FACILITATOR,
@@ -88,7 +88,7 @@ class JoinMethod(StrEnum):
     """A coordinator listed them before they first used the bot."""
     JOINED = "joined"
     """They joined without approval."""
-    LET_IN = "let in"
+    APPROVED = "let in"
     """They asked to join, and a coordinator approved."""
     ROLE = "role"
     """They have a mapped role or user group."""
@@ -111,10 +111,10 @@ class InvitationStatus(StrEnum):
 class RoleSyncMode(StrEnum):
     """How a platform's roles and user groups affect membership of a group."""
 
-    NOTHING = ""
+    OFF = ""
     VOTERS = "voters"
     """Some of them grant a vote."""
-    PARTS = "parts"
+    ALL_ROLES = "parts"
     """Some of them also make people observers, facilitators or coordinators."""
 
 
@@ -127,7 +127,7 @@ class SpeakerOrder(StrEnum):
 
     FAIR = "fair"
     """Priority goes to those who have not spoken, and to the stakeholder group that has spoken least often."""
-    ASKED = "asked"
+    FIRST_COME = "asked"
     """Speakers are called in the order in which they asked."""
 
 
@@ -161,30 +161,30 @@ class Person:
     """None until something about the person is stored."""
     name: str
     language: str = ""
-    zone: str = ""
+    timezone: str = ""
     """Like `language`, the person's own choice or "". Use `resolve_locale` for the values that apply."""
-    heard_locale: str = ""
-    heard_zone: str = ""
+    platform_locale: str = ""
+    platform_timezone: str = ""
     """Like `platform_locale`, what a platform last reported, or ""."""
-    waits: bool = False
+    is_pending: bool = False
     """Whether their request to join this group awaits approval. Until then they have no membership."""
-    gone: bool = False
+    is_deactivated: bool = False
     """Whether they left the group's workspace or channel, or `lost_role`. They have no membership until they
     return.
     """
     lost_role: bool = False
-    usual: UserLocale = UserLocale()
+    default_locale: UserLocale = UserLocale()
     """The locale of their first group. It is loaded only for requests without a group."""
 
 
-def is_active_member(waits: bool, gone: bool) -> bool:
+def is_active_member(is_pending: bool, is_deactivated: bool) -> bool:
     """Return whether a current membership is active. The SQL equivalent is `IS_ACTIVE`.
 
     Args:
         is_pending: Whether it awaits approval.
         is_deactivated: Whether the member has left the workspace or lost their mapped role.
     """
-    return not (waits or gone)
+    return not (is_pending or is_deactivated)
 
 
 @frozen
@@ -194,35 +194,35 @@ class Group:
     id: int
     key: str
     name: str
-    zone: str
+    timezone: str
     language: str
-    stage: GroupStatus
-    joining: JoinPolicy
-    last_at: datetime
+    status: GroupStatus
+    join_policy: JoinPolicy
+    last_entry_at: datetime
     """The time of the latest audit entry. No later entry gets an earlier timestamp."""
     public_from: datetime | None = None
     """Entities created from this time on are public on the web. None if the group is private."""
-    address: str = ""
+    slug: str = ""
     """The name of its web page in URLs, such as "harmattan"."""
-    follows: RoleSyncMode = RoleSyncMode.NOTHING
+    role_sync_mode: RoleSyncMode = RoleSyncMode.OFF
     terms: str = ""
     """Its participation policy: a sentence or a link that contributors are shown."""
 
     @property
-    def reader(self) -> UserLocale:
+    def locale(self) -> UserLocale:
         """The language and time zone of the group's channel messages."""
-        return UserLocale(self.language, self.zone)
+        return UserLocale(self.language, self.timezone)
 
-    def was_public(self, at: datetime) -> bool:
+    def was_public(self, when: datetime) -> bool:
         """Return whether the group was public at a given time.
 
         Args:
             when: A timezone-aware time, usually the creation time of an entity.
         """
-        return self.public_from is not None and self.public_from <= at
+        return self.public_from is not None and self.public_from <= when
 
     @property
-    def mark(self) -> tuple[tuple[str, str], ...]:
+    def button_payload(self) -> tuple[tuple[str, str], ...]:
         """The arguments with which a button refers to this group."""
         return (("group", str(self.id)),)
 
@@ -236,36 +236,40 @@ class Membership:
     """The member's pseudonym in the audit log: "participant 7"."""
     stakeholder: str
     role: Role
-    lent: Role | None
+    temporary_role: Role | None
     """A role held for a limited time, such as facilitator during a turn in a rotation."""
-    lent_until: datetime | None
+    temporary_role_until: datetime | None
     """None if the temporary role lasts until it is revoked."""
-    votes: bool
+    can_vote: bool
     """False for the group's staff."""
     added_by: int
     """Who added the member. It is kept only until the member first acts."""
-    held_by: str
+    platform_role_id: str
     """The platform role or user group on which the membership depends, or "" if it depends on none."""
 
     @property
-    def acts_as(self) -> Role:
+    def effective_role(self) -> Role:
         """The higher of the member's own role and their temporary role."""
-        return higher(self.role, self.lent)
+        return get_effective_role(self.role, self.temporary_role)
 
     @property
-    def coordinates(self) -> bool:
+    def is_coordinator(self) -> bool:
         """Whether the effective role is coordinator."""
-        return self.acts_as is Role.COORDINATOR
+        return self.effective_role is Role.COORDINATOR
 
-    def at(self, at: datetime) -> Membership:
+    def as_of(self, now: datetime) -> Membership:
         """Return the membership without its temporary role if that has expired.
 
         Args:
             now: A timezone-aware time.
         """
-        if self.lent is None or self.lent_until is None or at < self.lent_until:
+        if (
+            self.temporary_role is None
+            or self.temporary_role_until is None
+            or now < self.temporary_role_until
+        ):
             return self
-        return replace(self, lent=None, lent_until=None)
+        return replace(self, temporary_role=None, temporary_role_until=None)
 
 
 @frozen
@@ -274,14 +278,17 @@ class CallerInfo:
 
     person: Person | None
     group: Group | None
-    seat: Membership | None
+    membership: Membership | None
 
 
-_UNTOLD: Final = PlatformInfo()
+_NO_PLATFORM_INFO: Final = PlatformInfo()
 
 
 def resolve_locale(
-    person: Person, group: Group | None = None, at: datetime | None = None, known: PlatformInfo = _UNTOLD
+    person: Person,
+    group: Group | None = None,
+    now: datetime | None = None,
+    platform_info: PlatformInfo = _NO_PLATFORM_INFO,
 ) -> UserLocale:
     """Determine a person's language and time zone: their own choice, then their platform's, then their group's.
 
@@ -294,24 +301,24 @@ def resolve_locale(
     Returns:
         The locale in which to render text for them.
     """
-    locale = known.locale or person.heard_locale
+    locale = platform_info.locale or person.platform_locale
     language = person.language or (locale and find_language(locale))
-    fallback = group or person.usual
-    timezone = own_zone(person, known) or fallback.zone
-    return UserLocale(language or fallback.language, timezone, at, "" if language else locale)
+    fallback = group or person.default_locale
+    timezone = get_own_timezone(person, platform_info) or fallback.timezone
+    return UserLocale(language or fallback.language, timezone, now, "" if language else locale)
 
 
-def own_zone(person: Person, known: PlatformInfo) -> str:
+def get_own_timezone(person: Person, platform_info: PlatformInfo) -> str:
     """Return the time zone that a person chose or their platform reported, or "" if there is none.
 
     Args:
         person: The stored person.
         platform_info: What the platform reports with the current request.
     """
-    return person.zone or known.zone or person.heard_zone
+    return person.timezone or platform_info.timezone or person.platform_timezone
 
 
-def has_changed(account: AccountRef, person: Person, known: PlatformInfo) -> bool:
+def has_profile_changed(account: AccountRef, person: Person, platform_info: PlatformInfo) -> bool:
     """Return whether the platform reports a name, locale or time zone that differs from the stored one.
 
     Args:
@@ -319,11 +326,14 @@ def has_changed(account: AccountRef, person: Person, known: PlatformInfo) -> boo
         person: The stored person.
         platform_info: What the platform reports with the request.
     """
-    is_new = heard(account, person, known) != (person.heard_locale, person.heard_zone)
-    return is_new or is_renamed(account, person, known)
+    is_new = get_reported_locale(account, person, platform_info) != (
+        person.platform_locale,
+        person.platform_timezone,
+    )
+    return is_new or is_renamed(account, person, platform_info)
 
 
-def is_renamed(account: AccountRef, person: Person, known: PlatformInfo) -> bool:
+def is_renamed(account: AccountRef, person: Person, platform_info: PlatformInfo) -> bool:
     """Return whether to replace the stored name, because the reported one is current or only an id was stored.
 
     Args:
@@ -331,10 +341,12 @@ def is_renamed(account: AccountRef, person: Person, known: PlatformInfo) -> bool
         person: The stored person.
         platform_info: What the platform reports with the request.
     """
-    return known.name not in ("", person.name) and (known.current or person.name == account.user)
+    return platform_info.name not in ("", person.name) and (
+        platform_info.is_name_current or person.name == account.user
+    )
 
 
-def heard(account: AccountRef, person: Person, known: PlatformInfo) -> tuple[str, str]:
+def get_reported_locale(account: AccountRef, person: Person, platform_info: PlatformInfo) -> tuple[str, str]:
     """Return the locale and time zone to store for a person's notifications.
 
     A browser's settings apply only to its own pages, so they are ignored for email accounts.
@@ -347,5 +359,5 @@ def heard(account: AccountRef, person: Person, known: PlatformInfo) -> tuple[str
     Returns:
         The locale code and the IANA time zone. Either may be "".
     """
-    reported = _UNTOLD if account.is_email else known
-    return reported.locale or person.heard_locale, reported.zone or person.heard_zone
+    reported = _NO_PLATFORM_INFO if account.is_email else platform_info
+    return reported.locale or person.platform_locale, reported.timezone or person.platform_timezone

@@ -13,9 +13,9 @@ from bot.i18n import Text, TimezoneCity
 
 DAY = timedelta(days=1)
 WEEKEND: Final = frozenset((5, 6))
-HOUR: Final = 9
+DEFAULT_HOUR: Final = 9
 EVENING: Final = time(18)
-NO_MESSAGES: Final = ("settings", {"messages": "channel"})
+OPT_OUT_COMMAND: Final = ("settings", {"messages": "channel"})
 """The path and arguments of the command that turns private messages off."""
 
 
@@ -32,30 +32,30 @@ class NotificationFrequency(StrEnum):
 class NotificationSchedule:
     """The days and the local hour at which a person gets their regular message."""
 
-    zone: str
-    often: NotificationFrequency = NotificationFrequency.DAILY
-    hour: int = HOUR
-    quiet: frozenset[int] = WEEKEND
+    timezone: str
+    frequency: NotificationFrequency = NotificationFrequency.DAILY
+    hour: int = DEFAULT_HOUR
+    quiet_days: frozenset[int] = WEEKEND
     """The weekdays without messages. Monday is 0."""
 
-    def day(self, at: datetime) -> date:
+    def get_local_date(self, when: datetime) -> date:
         """Return the date in the person's time zone.
 
         Args:
             when: A timezone-aware time.
         """
-        return to_local_date(at, self.zone)
+        return to_local_date(when, self.timezone)
 
-    def next(self, after: datetime) -> datetime:
+    def get_next_after(self, after: datetime) -> datetime:
         """Return the time of the next regular message, in UTC.
 
         Args:
             after: Exclusive lower bound, timezone-aware.
         """
-        day = self.day(after)
-        while not self._has_message(day) or self._on(day) <= after:
+        day = self.get_local_date(after)
+        while not self._has_message(day) or self._get_send_time(day) <= after:
             day += DAY
-        return self._on(day)
+        return self._get_send_time(day)
 
     def get_last_by(self, day: date) -> datetime:
         """Return the time of the last message on or before a given day, in UTC.
@@ -65,34 +65,34 @@ class NotificationSchedule:
         """
         while not self._has_message(day):
             day -= DAY
-        return self._on(day)
+        return self._get_send_time(day)
 
     def _has_message(self, day: date) -> bool:
         """Return whether a message is sent on a day. If all days are quiet, Monday has one."""
         weekday, working_days = (
             day.weekday(),
-            [number for number in range(7) if number not in self.quiet] or [0],
+            [number for number in range(7) if number not in self.quiet_days] or [0],
         )
         return (
             weekday == working_days[0]
-            if self.often is NotificationFrequency.WEEKLY
+            if self.frequency is NotificationFrequency.WEEKLY
             else weekday in working_days
         )
 
-    def _on(self, day: date) -> datetime:
-        return local_to_utc(datetime.combine(day, time(self.hour)), self.zone)
+    def _get_send_time(self, day: date) -> datetime:
+        return local_to_utc(datetime.combine(day, time(self.hour)), self.timezone)
 
 
-def usual_rhythm(zone: str) -> NotificationSchedule:
+def make_default_schedule(timezone: str) -> NotificationSchedule:
     """Build the schedule of a person who has chosen none: one message on each local working day.
 
     Args:
         timezone: An IANA time zone, which also determines the weekend.
     """
-    return NotificationSchedule(zone, quiet=get_weekend_days(zone))
+    return NotificationSchedule(timezone, quiet_days=get_weekend_days(timezone))
 
 
-def in_a_week(at: datetime, zone: str) -> datetime:
+def get_evening_in_a_week(now: datetime, timezone: str) -> datetime:
     """Return the first local evening that is at least a week away, as the default for a date picker.
 
     Args:
@@ -102,22 +102,22 @@ def in_a_week(at: datetime, zone: str) -> datetime:
     Returns:
         18:00 on that day, converted to UTC.
     """
-    earliest = at + 7 * DAY
+    earliest = now + 7 * DAY
     evenings = (
-        local_to_utc(datetime.combine(NotificationSchedule(zone).day(day), EVENING), zone)
+        local_to_utc(datetime.combine(NotificationSchedule(timezone).get_local_date(day), EVENING), timezone)
         for day in (earliest, earliest + DAY)
     )
     return next(evening for evening in evenings if evening >= earliest)
 
 
-def fewer_messages() -> tuple[Block, ...]:
+def render_unsubscribe_prompt() -> tuple[Block, ...]:
     """Render the choice between no emails and a weekly one, for someone who follows an unsubscribe link."""
     stop = Button(Text("Stop them"), "settings", (("messages", NotificationFrequency.CHANNEL.value),))
     weekly = Button(Text("One a week"), "settings", (("messages", NotificationFrequency.WEEKLY.value),))
     return Heading(Text("Stop all e-mails?")), ButtonRow((stop, weekly))
 
 
-def invitation(rhythm: NotificationSchedule) -> tuple[Block, ...]:
+def render_opt_in_prompt(schedule: NotificationSchedule) -> tuple[Block, ...]:
     """Render the offer of a daily message, shown after a first vote on platforms that require an opt-in.
 
     Args:
@@ -125,8 +125,8 @@ def invitation(rhythm: NotificationSchedule) -> tuple[Block, ...]:
     """
     question = Text(
         "Do you want one message a day, at {hour} in {city}, when something waits for you?",
-        hour=f"{rhythm.hour}:00",
-        city=TimezoneCity(rhythm.zone),
+        hour=f"{schedule.hour}:00",
+        city=TimezoneCity(schedule.timezone),
     )
     yes = Button(Text("Yes, message me"), "settings", (("messages", "daily"),))
     other = Button(Text("Other time"), "settings", (("window", "yes"),))

@@ -24,18 +24,18 @@ from bot.errors import invalid_argument
 from bot.frozen import frozen
 from bot.i18n import Code, Text
 
-MOST: Final = 65_535
+MAX_POOL_SIZE: Final = 65_535
 """The limit that follows from counting the picks in two bytes."""
 
-_LONGEST: Final = 2_000
+_MAX_SOURCE_LENGTH: Final = 2_000
 """In characters."""
 _NUMBER: Final = re.compile(r"[0-9]{1,40}(\.[0-9]{0,40})?|\.[0-9]{1,40}")
-_GROUPED: Final = re.compile(r"[0-9]{1,3}(,[0-9]{3})+")
+_GROUPED_DIGITS: Final = re.compile(r"[0-9]{1,3}(,[0-9]{3})+")
 """Text such as `90,193,202`, which may be three numbers or one."""
 
 
 @frozen
-class Pick:
+class DrawPick:
     """One row of the table in RFC 3797, section 6.
 
     `index` counts the picks from 1, `md5` is in upper-case hexadecimal, `divisor` is the size of the
@@ -49,7 +49,7 @@ class Pick:
     selected: int
 
 
-def read_source(typed: str) -> str:
+def normalize_source(text: str) -> str:
     """Convert the numbers of one source to their canonical form (RFC 3797, section 4).
 
     Args:
@@ -61,8 +61,8 @@ def read_source(typed: str) -> str:
     Raises:
         CommandError: The text is not a list of numbers, or is ambiguous. A wrong guess would change the draw.
     """
-    excerpt = Code(typed if len(typed) <= 80 else f"{typed[:80]}…")
-    if _GROUPED.fullmatch(typed.strip()):
+    excerpt = Code(text if len(text) <= 80 else f"{text[:80]}…")
+    if _GROUPED_DIGITS.fullmatch(text.strip()):
         raise invalid_argument(
             "source",
             Text(
@@ -71,22 +71,22 @@ def read_source(typed: str) -> str:
                 source=excerpt,
             ),
         )
-    values = typed.replace(",", " ").split() if len(typed) <= _LONGEST else []
+    values = text.replace(",", " ").split() if len(text) <= _MAX_SOURCE_LENGTH else []
     if not values or not all(map(_NUMBER.fullmatch, values)):
         raise invalid_argument(
             "source",
             Text("{source} is no source. Give its numbers with blanks between them.", source=excerpt),
         )
-    return "".join(map(_canonical, sorted(map(Decimal, values)))) + "/"
+    return "".join(map(_format_number, sorted(map(Decimal, values)))) + "/"
 
 
-def _canonical(value: Decimal) -> str:
+def _format_number(value: Decimal) -> str:
     """Format a number with a period and without leading or trailing zeros: `42.`, `0.42`."""
     whole, _, fraction = f"{value:f}".partition(".")
     return f"{whole.lstrip('0') or '0'}.{fraction.rstrip('0')}"
 
 
-def key_of(sources: Iterable[str]) -> str:
+def make_draw_key(sources: Iterable[str]) -> str:
     """Build the key of a draw.
 
     Args:
@@ -98,10 +98,10 @@ def key_of(sources: Iterable[str]) -> str:
     Raises:
         CommandError: A source is invalid.
     """
-    return "".join(map(read_source, sources))
+    return "".join(map(normalize_source, sources))
 
 
-def draw(key: str, pool: int, picks: int) -> tuple[Pick, ...]:
+def draw_picks(key: str, pool_size: int, count: int) -> tuple[DrawPick, ...]:
     """Select entries from a pool that is numbered from 1.
 
     Args:
@@ -115,21 +115,21 @@ def draw(key: str, pool: int, picks: int) -> tuple[Pick, ...]:
     Raises:
         ValueError: The pool is empty, larger than `MAX_POOL_SIZE`, or smaller than `count`.
     """
-    if not (1 <= pool <= MOST and 0 <= picks <= pool):
-        raise ValueError(f"{picks} of {pool}")
-    return tuple(_picks(key.encode(), pool, picks))
+    if not (1 <= pool_size <= MAX_POOL_SIZE and 0 <= count <= pool_size):
+        raise ValueError(f"{count} of {pool_size}")
+    return tuple(_generate_picks(key.encode(), pool_size, count))
 
 
-def _picks(key: bytes, pool: int, picks: int) -> Iterator[Pick]:
-    remaining = list(range(1, pool + 1))
-    for index in range(picks):
+def _generate_picks(key: bytes, pool_size: int, count: int) -> Iterator[DrawPick]:
+    remaining = list(range(1, pool_size + 1))
+    for index in range(count):
         counter = index.to_bytes(2)
         digest = md5(counter + key + counter, usedforsecurity=False).digest()
         selected = remaining.pop(int.from_bytes(digest) % len(remaining))
-        yield Pick(index + 1, digest.hex().upper(), len(remaining) + 1, selected)
+        yield DrawPick(index + 1, digest.hex().upper(), len(remaining) + 1, selected)
 
 
-def read_pool(text: str) -> tuple[str, ...]:
+def parse_pool(text: str) -> tuple[str, ...]:
     """Parse the names in a pool.
 
     Args:
@@ -157,12 +157,14 @@ def read_pool(text: str) -> tuple[str, ...]:
             )
         if name:
             lines[name] = number
-    if not 1 <= len(lines) <= MOST:
-        raise invalid_argument("pool", Text("A pool has 1 to {most} names, one on a line.", most=MOST))
+    if not 1 <= len(lines) <= MAX_POOL_SIZE:
+        raise invalid_argument(
+            "pool", Text("A pool has 1 to {most} names, one on a line.", most=MAX_POOL_SIZE)
+        )
     return tuple(lines)
 
 
-def draw_order(sources: Sequence[str], pool: int) -> tuple[int, ...]:
+def draw_order(sources: Sequence[str], pool_size: int) -> tuple[int, ...]:
     """Draw a whole pool into a random order.
 
     Args:
@@ -175,10 +177,10 @@ def draw_order(sources: Sequence[str], pool: int) -> tuple[int, ...]:
     Raises:
         CommandError: A source is invalid.
     """
-    return tuple(pick.selected for pick in draw(key_of(sources), pool, pool))
+    return tuple(pick.selected for pick in draw_picks(make_draw_key(sources), pool_size, pool_size))
 
 
-def bits_needed(pool: int, picks: int) -> int:
+def count_entropy_bits(pool_size: int, count: int) -> int:
     """Compute the entropy that the sources of a draw should have (RFC 3797, section 3.3).
 
     Args:
@@ -188,4 +190,4 @@ def bits_needed(pool: int, picks: int) -> int:
     Returns:
         The binary logarithm of the number of possible selections, rounded up.
     """
-    return (math.comb(pool, picks) - 1).bit_length()
+    return (math.comb(pool_size, count) - 1).bit_length()

@@ -22,13 +22,13 @@ class WebhookRequest:
     url: str = field(repr=False)
     secret: str = field(repr=False)
     body: str
-    since: datetime | None
+    occurred_at: datetime | None
     """The time of the event. None for a test delivery, which is not retried."""
     is_paused: bool = False
     """Whether it becomes a dead letter, to be sent when a coordinator resumes the webhook."""
 
 
-def may_reach(address: str, allowed: Networks, *, is_encrypted: bool) -> bool:
+def is_allowed_destination(address: str, allowed: Networks, *, is_encrypted: bool) -> bool:
     """Return whether a webhook may be sent to an IP address.
 
     Args:

@@ -7,29 +7,29 @@ from typing import Final
 
 from bot.errors import CommandError, invalid_argument
 from bot.i18n import Code, Text
-from bot.models.random_draw import read_source
+from bot.models.random_draw import normalize_source
 
-MOST_SOURCES: Final = 10
+MAX_SOURCES: Final = 10
 
 
-def read_sources(typed: str) -> tuple[str, ...]:
+def parse_sources(text: str) -> tuple[str, ...]:
     """Split a bar-separated list of sources, or of their numbers.
 
     Raises:
         CommandError: There are more than `MAX_SOURCES`.
     """
-    sources = tuple(" ".join(source.split()) for source in typed.split("|") if source.strip())
-    if len(sources) > MOST_SOURCES:
-        raise invalid_argument("sources", Text("At most {most} sources fit.", most=MOST_SOURCES))
+    sources = tuple(" ".join(source.split()) for source in text.split("|") if source.strip())
+    if len(sources) > MAX_SOURCES:
+        raise invalid_argument("sources", Text("At most {most} sources fit.", most=MAX_SOURCES))
     return sources
 
 
-def announcing(command: str) -> Code:
+def make_announcement_example(command: str) -> Code:
     """Build an example line that announces a source with the given command."""
     return Code(Text('{command} "EuroMillions of next friday"', command=command))
 
 
-def are_numbers(given: Sequence[str], announced: Sequence[str], begin: Code) -> bool:
+def are_source_numbers(values: Sequence[str], announced: Sequence[str], example: Code) -> bool:
     """Return whether the values are the numbers of the announced sources, rather than new sources.
 
     Args:
@@ -40,7 +40,7 @@ def are_numbers(given: Sequence[str], announced: Sequence[str], begin: Code) -> 
     Raises:
         CommandError: They are numbers, but no sources or a different number of sources were announced.
     """
-    if not any(_is_number(value) for value in given):
+    if not any(_is_numeric_source(value) for value in values):
         return False
     if not announced:
         raise invalid_argument(
@@ -48,26 +48,26 @@ def are_numbers(given: Sequence[str], announced: Sequence[str], begin: Code) -> 
             Text(
                 "No sources were announced yet, so nobody could check these numbers. First say where they will"
                 " come from: {example}",
-                example=begin,
+                example=example,
             ),
         )
-    if len(given) != len(announced):
+    if len(values) != len(announced):
         raise invalid_argument(
             "sources",
             Text(
                 "{n} sources were announced, and these are numbers of {given}. Give those of each source in the"
                 " order of the announcement, separated by {bar}.",
                 n=len(announced),
-                given=len(given),
+                given=len(values),
                 bar=Code("|"),
             ),
         )
     return True
 
 
-def _is_number(typed: str) -> bool:
+def _is_numeric_source(text: str) -> bool:
     try:
-        read_source(typed)
+        normalize_source(text)
     except CommandError:
         return False
     return True

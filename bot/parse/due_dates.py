@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.dates.timezones import get_timezone, is_whole_day, local_to_utc
+from bot.dates.timezones import get_timezone, is_end_of_day, local_to_utc
 from bot.errors import past_date_error
 from bot.framework.context import CommandContext
 from bot.ports import T
 
 
-def resolve_due_date(ctx: CommandContext[T], field: str, typed: datetime, zone: str) -> datetime:
+def resolve_due_date(ctx: CommandContext[T], field: str, requested: datetime, timezone: str) -> datetime:
     """Move an all-day due date from the caller's time zone to the group's, unless that puts it in the past.
 
     An exact time is returned unchanged. So is any date that **Undo** restores, even a past one.
@@ -19,10 +19,10 @@ def resolve_due_date(ctx: CommandContext[T], field: str, typed: datetime, zone: 
         CommandError: The date has passed.
     """
     if ctx.is_undo:
-        return typed
-    if typed <= ctx.now:
-        raise past_date_error(field, typed)
-    if not is_whole_day(typed, ctx.locale.zone):
-        return typed
-    due = local_to_utc(typed.astimezone(get_timezone(ctx.locale.zone)).replace(tzinfo=None), zone)
-    return due if due > ctx.now else typed
+        return requested
+    if requested <= ctx.now:
+        raise past_date_error(field, requested)
+    if not is_end_of_day(requested, ctx.locale.timezone):
+        return requested
+    due = local_to_utc(requested.astimezone(get_timezone(ctx.locale.timezone)).replace(tzinfo=None), timezone)
+    return due if due > ctx.now else requested

@@ -12,33 +12,35 @@ from bot.i18n import input_words
 from bot.i18n.catalog import SOURCE_LANGUAGE
 from bot.models.interactions import Request, SystemActor
 
-_MOST: Final = 10_000
+_MAX_CACHE_SIZE: Final = 10_000
 
 
-class TypedLanguages:
+class InputLanguageCache:
     """The input languages of each user in each channel, which are looked up when they first type there."""
 
     def __init__(self) -> None:
-        self._known: dict[tuple[AccountRef | SystemActor, ChannelRef], tuple[str, ...]] = {}
+        self._languages: dict[tuple[AccountRef | SystemActor, ChannelRef], tuple[str, ...]] = {}
 
-    def are_known(self, request: Request) -> bool:
+    def is_cached(self, request: Request) -> bool:
         """Return whether the languages for the request's author and channel are cached."""
-        return (request.actor, request.channel) in self._known
+        return (request.actor, request.channel) in self._languages
 
-    def note(self, request: Request, *languages: str) -> None:
+    def store(self, request: Request, *languages: str) -> None:
         """Cache the languages for the request's author and channel, and activate them."""
-        if len(self._known) > _MOST:
-            self._known.clear()
-        self._known[request.actor, request.channel] = languages
-        self.read(request)
+        if len(self._languages) > _MAX_CACHE_SIZE:
+            self._languages.clear()
+        self._languages[request.actor, request.channel] = languages
+        self.activate(request)
 
-    def read(self, request: Request) -> None:
+    def activate(self, request: Request) -> None:
         """Make the current task or thread parse input in the languages of this request."""
-        languages = self._known.get((request.actor, request.channel), input_words.get_input_languages())
-        input_words.read_in(
-            *languages, SOURCE_LANGUAGE, *input_words.told_by(request.line, *request.given.values())
+        languages = self._languages.get((request.actor, request.channel), input_words.get_input_languages())
+        input_words.set_input_languages(
+            *languages,
+            SOURCE_LANGUAGE,
+            *input_words.detect_languages(request.line, *request.arguments.values()),
         )
 
-    def forget(self) -> None:
+    def clear(self) -> None:
         """Empty the cache after a language setting has changed. A group's language affects many entries."""
-        self._known.clear()
+        self._languages.clear()

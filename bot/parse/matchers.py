@@ -10,19 +10,26 @@ from collections.abc import Sequence
 from typing import Final
 
 from bot.dates.durations import is_duration
-from bot.dates.predicates import SINCE, are_two_rhythms, either, is_date, is_recurrence, is_time
-from bot.dates.rescheduling import is_move
+from bot.dates.predicates import (
+    START_WORDS,
+    is_date,
+    is_date_or_recurrence,
+    is_recurrence,
+    is_recurrence_choice,
+    split_date_alternatives,
+)
+from bot.dates.rescheduling import is_reschedule_phrase
 from bot.dates.time_ranges import TimeRange, parse_time_range
 from bot.framework.params import ChoiceParam, CustomParam, DateTimeParam, EntityParam, Syntax
 from bot.framework.signature import Param
 from bot.i18n.input_words import compile_localized, keyword_set
 from bot.models.arguments import SEPARATORS
-from bot.parse.date_ranges import read_range
+from bot.parse.date_ranges import parse_date_range
 from bot.parse.lists import parse_list
-from bot.parse.tokenizer import LETTERED_ID, Token, join_tokens
-from bot.parse.values import says_yes
+from bot.parse.tokenizer import SHORT_ID_PATTERN, Token, join_tokens
+from bot.parse.values import parse_yes_no
 
-ME: Final = keyword_set("me myself")
+SELF_KEYWORDS: Final = keyword_set("me myself")
 MAX_VALUE_WORDS: Final = 11
 """The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
 _AND: Final = keyword_set("and &")
@@ -35,7 +42,7 @@ _TRAILING: Final = f" :{SEPARATORS}"
 def is_id(token: Token) -> bool:
     """Return whether a token is a short id. In quotes an id needs its hyphen, because `"Q4"` is a text."""
     is_candidate = not token.name and ("-" in token.value or not token.is_quoted)
-    return is_candidate and LETTERED_ID.fullmatch(token.value.rstrip(_TRAILING)) is not None
+    return is_candidate and SHORT_ID_PATTERN.fullmatch(token.value.rstrip(_TRAILING)) is not None
 
 
 def is_mention(word: str) -> bool:
@@ -56,7 +63,7 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
         tokens: Unquoted words, or a single quoted text.
         is_named: Whether the parameter's name precedes them.
     """
-    kind = param.kind
+    kind = param.type
     if (tokens[1:] or tokens[0].name) and any(token.is_quoted for token in tokens):
         return None
     if isinstance(kind, EntityParam) and param.syntax is not Syntax.PEOPLE:
@@ -64,7 +71,7 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
     phrase = join_tokens(tokens).rstrip(_TRAILING)
     if isinstance(kind, ChoiceParam):
         items = parse_list(phrase) if kind.multiple else (phrase,)
-        if items and all(kind.meant(item) is not None for item in items):
+        if items and all(kind.find_choice(item) is not None for item in items):
             return phrase
     if param.syntax is Syntax.PEOPLE:
         return _match_people(phrase.split())
@@ -76,7 +83,7 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
 
 
 def _is_person(word: str) -> bool:
-    return is_mention(word) or word.rstrip(_TRAILING).casefold() in ME
+    return is_mention(word) or word.rstrip(_TRAILING).casefold() in SELF_KEYWORDS
 
 
 def _is_conjunction(word: str) -> bool:
@@ -93,7 +100,7 @@ def _match_people(words: Sequence[str]) -> str | None:
 
 def _match_ids(kind: EntityParam, tokens: Sequence[Token]) -> str | None:
     """Match `A-1`, or several ids with the same letter: `A-1, A-2 and A-3`."""
-    letter = kind.letter or tokens[0].value[:1].upper()
+    letter = kind.id_prefix or tokens[0].value[:1].upper()
     ids: list[str] = []
     for index, token in enumerate(tokens):
         if token.value[:1].upper() == letter and is_id(token):
@@ -104,29 +111,29 @@ def _match_ids(kind: EntityParam, tokens: Sequence[Token]) -> str | None:
 
 
 def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
-    kind = param.kind
-    if param.range_start and read_range(phrase, periods=True):
+    kind = param.type
+    if param.range_start and parse_date_range(phrase, periods=True):
         return True
-    if not is_named and phrase.partition(" ")[0].casefold() in SINCE:
+    if not is_named and phrase.partition(" ")[0].casefold() in START_WORDS:
         return False  # `from monday` is a beginning, and a beginning needs its name.
     if param.syntax is Syntax.RECURRENCE:  # Where a recurrence is expected, `monday` means every Monday.
         return is_recurrence(phrase) or ((param.required or is_named) and _is_parsable(param, phrase))
     if not isinstance(kind, DateTimeParam):
-        return is_time(phrase)
+        return is_date_or_recurrence(phrase)
     if kind.multiple and is_duration(phrase):
         return False  # In `meet 30 min tomorrow 11:00` it is the duration.
     return bool(
         is_date(phrase)
-        or (kind.moves and is_move(phrase))
+        or (kind.reschedules and is_reschedule_phrase(phrase))
         or (kind.multiple and split_times(phrase))
-        or (kind.lasts and is_recurrence(phrase))
+        or (kind.duration and is_recurrence(phrase))
     )
 
 
 def _is_simple_value(param: Param, phrase: str) -> bool:
     match param.syntax:
         case Syntax.FLAG:
-            return says_yes(phrase) is not None
+            return parse_yes_no(phrase) is not None
         case Syntax.DURATION:
             return is_duration(phrase)
         case Syntax.NUMBER:
@@ -142,9 +149,9 @@ def _is_simple_value(param: Param, phrase: str) -> bool:
 
 
 def _is_parsable(param: Param, phrase: str) -> bool:
-    assert isinstance(param.kind, CustomParam)
+    assert isinstance(param.type, CustomParam)
     try:
-        param.kind.parse(phrase)
+        param.type.parse(phrase)
     except ValueError:
         return False
     return True
@@ -152,9 +159,9 @@ def _is_parsable(param: Param, phrase: str) -> bool:
 
 def split_times(phrase: str) -> tuple[str, ...]:
     """Return the times in a list such as `monday 9:00, 14:00 or friday 10:00`, or () if an item is not a time."""
-    if (time_range := parse_time_range(phrase)) and not are_two_rhythms(time_range.start):
-        return tuple(str(TimeRange(start, time_range.minutes)) for start in either(time_range.start)) or (
-            phrase,
-        )
+    if (time_range := parse_time_range(phrase)) and not is_recurrence_choice(time_range.start):
+        return tuple(
+            str(TimeRange(start, time_range.minutes)) for start in split_date_alternatives(time_range.start)
+        ) or (phrase,)
     items = parse_list(compile_localized(r",? {or} ").sub(", ", phrase))
     return items if all(map(parse_time_range, items)) else ()

@@ -13,38 +13,45 @@ from contextlib import suppress
 from itertools import takewhile
 from typing import Final
 
-from bot.addresses import QUOTES, mail_address
+from bot.addresses import QUOTATION_MARKS, parse_email_address
 from bot.errors import CommandError
 from bot.frozen import frozen
 from bot.i18n import Code, Text, join_and
 from bot.i18n.catalog import find_language, fold_text
-from bot.i18n.input_words import compile_localized, matches_text, meanings, to_english_keywords
-from bot.models.members import OFFERED_STAKEHOLDERS, ROLE_WORDS, Role
-from bot.parse.table_columns import ADDRESS, STATUS, find_column, identify_columns, is_heading, is_inactive
+from bot.i18n.input_words import compile_localized, get_folded_translations, matches_text, to_english_keywords
+from bot.models.members import OFFERED_STAKEHOLDERS, ROLE_ALIASES, Role
+from bot.parse.table_columns import (
+    EMAIL_PATTERN,
+    STATUS_COLUMN,
+    find_column,
+    identify_columns,
+    is_heading,
+    is_inactive,
+)
 from bot.rendering.role_labels import format_role
 
-MOST_LINES = 2000
-_LONGEST_LINE = 1000
-_LONGEST_TO = 64_000
+MAX_LIST_LINES = 2000
+_MAX_LINE_LENGTH = 1000
+_MAX_ADDRESS_LINE_LENGTH = 64_000
 """The limit in characters for a line with several addresses."""
-_LONGEST = {"name": 100, "stakeholder": 100, "region": 60, "affiliation": 100, "until": 60}
+_MAX_VALUE_LENGTHS = {"name": 100, "stakeholder": 100, "region": 60, "affiliation": 100, "until": 60}
 """In characters, by column."""
-_IN_ORDER = ("name", "stakeholder", "role", "region", "affiliation", "until")
+_DEFAULT_COLUMNS = ("name", "stakeholder", "role", "region", "affiliation", "until")
 """The columns of a list without a heading."""
 _MAX_TITLE_LINES: Final = 3
 _SAMPLE_LINES: Final = 50
-_OPENSLIDES: Final = {"admin": "coordinator", "staff": "facilitator", "default": "observer"}
+_OPENSLIDES_ROLES: Final = {"admin": "coordinator", "staff": "facilitator", "default": "observer"}
 """The roles for OpenSlides' default groups. People in any other group, such as delegates, become members."""
-_LOOMIO: Final = re.compile(r"(?i)group(?:.id)?.user(?:.id)?.user.name.user.email")
-_PASSWORDS: Final = re.compile(r"(?i)(?:default|initial).password")
+_LOOMIO_HEADING: Final = re.compile(r"(?i)group(?:.id)?.user(?:.id)?.user.name.user.email")
+_PASSWORD_HEADING: Final = re.compile(r"(?i)(?:default|initial).password")
 _BLANK: Final = " \t\r,;"
 _NO: Final = ("0", "false", "no")
 _YES: Final = ("1", "true", "yes")
-_EACH: Final = re.compile(rf".*?{ADDRESS.pattern}|.+$")
+_PERSON_IN_CELL: Final = re.compile(rf".*?{EMAIL_PATTERN.pattern}|.+$")
 """One person in a cell in which only spaces separate people."""
 _HAN: Final = re.compile(r"[\u3400-\u9fff]+")
 """Chinese names have the family name first, and no space."""
-_TO: Final = r"\s*\b(?:{to}|{at}|cc|{bcc})\s*:\s*"
+_RECIPIENT_HEADER: Final = r"\s*\b(?:{to}|{at}|cc|{bcc})\s*:\s*"
 
 IsStakeholder = Callable[[str], bool]
 """A test of whether the group has a stakeholder group of a given name."""
@@ -54,40 +61,40 @@ IsStakeholder = Callable[[str], bool]
 class ListedPerson:
     """One person's details from a pasted list."""
 
-    who: str
+    name: str
     """A name or an @mention."""
     stakeholder: str = ""
     role: Role = Role.MEMBER
     region: str = ""
     affiliation: str = ""
-    address: str = ""
+    email: str = ""
     language: str = ""
     until: str = ""
     """The last day of their term of office, unparsed."""
-    inactive: str = ""
+    exclusion_reason: str = ""
     """Why the table excludes them, such as "deactivated". Empty if it does not."""
 
 
-class PastedList:
+class PastedMemberList:
     """A pasted list of people, with or without a heading. In a single line, `|` separates the rows."""
 
-    def __init__(self, pasted: str) -> None:
-        self._pasted = pasted = pasted.removeprefix("\ufeff")
-        rows = _of_loomio([*enumerate(pasted.split("\n" if "\n" in pasted else "|"), 1)])
+    def __init__(self, text: str) -> None:
+        self._text = text = text.removeprefix("\ufeff")
+        rows = _extract_loomio_members([*enumerate(text.split("\n" if "\n" in text else "|"), 1)])
         self.lines = [(number, line) for number, line in rows if line.strip(_BLANK)]
         """The non-empty rows below the heading, each with its line number from 1."""
         self._separator = ""
         """The cell separator of a table with a heading."""
         self._columns: tuple[str, ...] = ()
-        self.unused: tuple[str, ...] = ()
+        self.ignored_headings: tuple[str, ...] = ()
         """The headings of the columns that are ignored."""
         if (start := _find_heading(self.lines)) is not None:
             self._heading = self.lines[start][1]
-            self._separator = _separator_of(self._heading)
-            self.lines = _whole_rows(self.lines[start + 1 :], self._separator)
-            heading, *cells = _split_rows([self._heading, *(line for _, line in self.lines[:MOST_LINES])])
+            self._separator = _detect_separator(self._heading)
+            self.lines = _join_multiline_rows(self.lines[start + 1 :], self._separator)
+            heading, *cells = _split_rows([self._heading, *(line for _, line in self.lines[:MAX_LIST_LINES])])
             self._columns = identify_columns(heading, cells)
-            self.unused = tuple(
+            self.ignored_headings = tuple(
                 cell for cell, column in zip(heading, self._columns, strict=True) if cell and not column
             )
 
@@ -100,12 +107,12 @@ class PastedList:
         """Return the list with its password column blanked. OpenSlides exports initial passwords."""
         if "password" not in self._columns or not self.lines:
             # Without its rows or heading, a table's passwords cannot be located.
-            return "" if "password" in self._columns or _PASSWORDS.search(self._pasted) else self._pasted
+            return "" if "password" in self._columns or _PASSWORD_HEADING.search(self._text) else self._text
         password_index = self._columns.index("password")
         output = io.StringIO()
         writer = csv.writer(output, delimiter=self._separator, lineterminator="\n")
         for _, line in self.lines:
-            fields = _fields(line[:_LONGEST_TO], self._separator)
+            fields = _split_cells(line[:_MAX_ADDRESS_LINE_LENGTH], self._separator)
             # A stray separator shifts the password to the right.
             extra_cells = max(0, len(fields) - len(self._columns))
             writer.writerow(
@@ -114,51 +121,55 @@ class PastedList:
             )
         return f"{self._heading}\n{output.getvalue()}"
 
-    def people(self, line: str, is_stakeholder: IsStakeholder = lambda name: False) -> list[ListedPerson]:
+    def parse_line(self, line: str, is_stakeholder: IsStakeholder = lambda name: False) -> list[ListedPerson]:
         """Parse a row, which holds one person, or several with an email address each.
 
         Raises:
             CommandError: The row is too long, or has too many or invalid values.
         """
-        max_length = _LONGEST_LINE if line.count("@") < 2 else _LONGEST_TO
+        max_length = _MAX_LINE_LENGTH if line.count("@") < 2 else _MAX_ADDRESS_LINE_LENGTH
         fields = (
-            _fields(compile_localized(_TO).sub("", line, count=1), self._separator)
+            _split_cells(compile_localized(_RECIPIENT_HEADER).sub("", line, count=1), self._separator)
             if len(line) <= max_length
             else []
         )
-        if not fields or max(map(len, fields)) > _LONGEST_LINE:
-            raise CommandError(Text("The line is longer than {most} characters.", most=_LONGEST_LINE))
+        if not fields or max(map(len, fields)) > _MAX_LINE_LENGTH:
+            raise CommandError(Text("The line is longer than {most} characters.", most=_MAX_LINE_LENGTH))
         if self._columns:
-            return [self._by_heading(fields, is_stakeholder)]
+            return [self._parse_by_heading(fields, is_stakeholder)]
         # Outlook repeats the address as the display name: 'ana@example.org' <ana@example.org>.
         return [
-            *dict.fromkeys(_by_order(values, is_stakeholder) for values in _apart(fields, is_stakeholder))
+            *dict.fromkeys(
+                _parse_by_position(values, is_stakeholder) for values in _split_people(fields, is_stakeholder)
+            )
         ]
 
-    def _by_heading(self, fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
+    def _parse_by_heading(self, fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
         if any(fields[len(self._columns) :]):
             raise CommandError(Text("There are more than {most} values.", most=len(self._columns)))
         values = dict(zip(self._columns, fields, strict=False))
-        name, address = _parted(values.pop("name", ""))
-        address = _parted(values.pop("address", ""))[1] or address
+        name, address = _split_name_and_email(values.pop("name", ""))
+        address = _split_name_and_email(values.pop("address", ""))[1] or address
         name = _join_name(values.get("first", ""), name, values.get("last", ""))
         name = name or values.get("nickname") or values.get("username", "")
         if inactive := self._find_exclusion(fields):
-            return ListedPerson((name or address)[: _LONGEST["name"]], inactive=inactive)
+            return ListedPerson((name or address)[: _MAX_VALUE_LENGTHS["name"]], exclusion_reason=inactive)
         groups = [group.strip() for group in values.get("groups", "").split(",") if group.strip()]
-        roles = [_OPENSLIDES.get(group.casefold(), "member") for group in groups]
+        roles = [_OPENSLIDES_ROLES.get(group.casefold(), "member") for group in groups]
         roles += ["coordinator"] if values.get("admin", "").casefold() in _YES else []
         values["role"] = values.get("role") or max(roles, key=lambda role: Role(role).rank, default="")
         stakeholders = (
-            group for group in groups if group.casefold() not in _OPENSLIDES and is_stakeholder(group)
+            group for group in groups if group.casefold() not in _OPENSLIDES_ROLES and is_stakeholder(group)
         )
         values["stakeholder"] = values.get("stakeholder") or next(stakeholders, "")
-        return _person(name, address, **{key: values.get(key, "") for key in (*_IN_ORDER[1:], "language")})
+        return _make_person(
+            name, address, **{key: values.get(key, "") for key in (*_DEFAULT_COLUMNS[1:], "language")}
+        )
 
     def _find_exclusion(self, fields: Sequence[str]) -> str:
-        heading = _fields(self._heading[:_LONGEST_LINE], self._separator)
+        heading = _split_cells(self._heading[:_MAX_LINE_LENGTH], self._separator)
         for label, column, value in zip(heading, self._columns, fields, strict=False):
-            if column in (STATUS, "role", "active") and is_inactive(value):
+            if column in (STATUS_COLUMN, "role", "active") and is_inactive(value):
                 return value.casefold()
             if column == "active" and value.casefold() in _NO:
                 return "deactivated"
@@ -178,20 +189,20 @@ def _join_name(first: str, name: str, last: str) -> str:
 Rows = list[tuple[int, str]]
 
 
-def _of_loomio(rows: Rows) -> Rows:
+def _extract_loomio_members(rows: Rows) -> Rows:
     """Reduce a Loomio export to the memberships of its main group. Other lists are returned unchanged.
 
     Loomio exports a group as one file, with a table for each type of entity.
     """
-    first = next((index for index, (_, line) in enumerate(rows) if _LOOMIO.match(line)), None)
+    first = next((index for index, (_, line) in enumerate(rows) if _LOOMIO_HEADING.match(line)), None)
     if first is None:
         return rows
     heading, *table = takewhile(lambda row: row[1].strip(_BLANK), rows[first:])
-    groups = [_fields(line[:_LONGEST_LINE], _separator_of(heading[1]))[0] for _, line in table]
+    groups = [_split_cells(line[:_MAX_LINE_LENGTH], _detect_separator(heading[1]))[0] for _, line in table]
     return [heading, *(row for row, group in zip(table, groups, strict=True) if group == groups[0])]
 
 
-def _whole_rows(rows: Rows, separator: str) -> Rows:
+def _join_multiline_rows(rows: Rows, separator: str) -> Rows:
     """Join the lines of a row in which a quoted cell, such as a comment, contains line breaks."""
     joined: Rows = []
     is_open = False
@@ -201,7 +212,7 @@ def _whole_rows(rows: Rows, separator: str) -> Rows:
         else:
             joined.append((number, line))
         row = joined[-1][1]
-        is_open = row.count('"') % 2 == 1 and f'{separator}"' in row and len(row) <= _LONGEST_LINE
+        is_open = row.count('"') % 2 == 1 and f'{separator}"' in row and len(row) <= _MAX_LINE_LENGTH
     return joined
 
 
@@ -225,56 +236,56 @@ def _find_heading(rows: Rows) -> int | None:
 
 def _is_role_or_stakeholder(cell: str) -> bool:
     return _is_role(cell) or any(
-        fold_text(cell) in meanings(stakeholder.source) for stakeholder in OFFERED_STAKEHOLDERS
+        fold_text(cell) in get_folded_translations(stakeholder.source) for stakeholder in OFFERED_STAKEHOLDERS
     )
 
 
 def _split_rows(lines: Sequence[str]) -> list[list[str]]:
     """Split lines into cells, by the separator of the first."""
-    separator = _separator_of(lines[0])
-    return [_fields(line[:_LONGEST_LINE], separator) for line in lines]
+    separator = _detect_separator(lines[0])
+    return [_split_cells(line[:_MAX_LINE_LENGTH], separator) for line in lines]
 
 
-def _separator_of(line: str) -> str:
+def _detect_separator(line: str) -> str:
     """Return a line's cell separator: a tab, else a semicolon, else a comma, including those of other scripts."""
     return next((separator for separator in "\t;；؛,，、،" if separator in line), ",")
 
 
-def _fields(line: str, separator: str = "") -> list[str]:
+def _split_cells(line: str, separator: str = "") -> list[str]:
     """Split a line into cells, which may be quoted as in CSV."""
     rows = csv.reader(
-        [line.strip("\r\n ")], delimiter=separator or _separator_of(line), skipinitialspace=True
+        [line.strip("\r\n ")], delimiter=separator or _detect_separator(line), skipinitialspace=True
     )
     return [field.strip() for field in next(rows, [""])] or [""]
 
 
-def _parted(field: str) -> tuple[str, str]:
+def _split_name_and_email(field: str) -> tuple[str, str]:
     """Split "Kaja Petersen <kaja@pano.example>" into name and address. "Petersen, Kaja" is reordered.
 
     Raises:
         CommandError: The address is malformed.
     """
-    match = ADDRESS.search(field)
+    match = EMAIL_PATTERN.search(field)
     if match is None:
         return field, ""
     try:
-        address = mail_address(match[1])
+        address = parse_email_address(match[1])
     except ValueError as error:
         raise CommandError(Text("{address} is no e-mail address.", address=match[1])) from error
-    name = (field[: match.start()] + field[match.end() :]).strip(f" (){QUOTES}")
+    name = (field[: match.start()] + field[match.end() :]).strip(f" (){QUOTATION_MARKS}")
     last, comma, first = name.partition(",")
     return f"{first.strip()} {last}" if comma else name, address
 
 
-def _apart(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[Sequence[str]]:
+def _split_people(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[Sequence[str]]:
     """Group the cells of a row by person. Several people in one row must each end with an address."""
     if sum(field.count("@") for field in fields) < 2:
         return [fields]
-    pieces = [piece[0].strip() for field in fields for piece in _EACH.finditer(field)]
+    pieces = [piece[0].strip() for field in fields for piece in _PERSON_IN_CELL.finditer(field)]
     people: list[Sequence[str]] = []
     start = 0
     for end, piece in enumerate(pieces, 1):
-        if ADDRESS.search(piece):
+        if EMAIL_PATTERN.search(piece):
             people.append(pieces[start:end])
             start = end
     if len(people) < 2:
@@ -284,27 +295,29 @@ def _apart(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[Sequenc
     return people
 
 
-def _by_order(fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
+def _parse_by_position(fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
     """Parse cells in the order of `_DEFAULT_COLUMNS`. Only the name is required, and an address may be anywhere."""
     email_index = next(
-        (index for index, field in enumerate(fields) if "@" in field and ADDRESS.search(field)), None
+        (index for index, field in enumerate(fields) if "@" in field and EMAIL_PATTERN.search(field)), None
     )
     values, address = [*fields], ""
     if email_index is not None:
-        name, address = _parted(values.pop(email_index))
+        name, address = _split_name_and_email(values.pop(email_index))
         if name and email_index == 1:  # "Petersen, Kaja <kaja@pano.example>"
             values[0] = f"{name} {values[0]}"
         elif name or (email_index == 0 and (not values or not values[0] or is_stakeholder(values[0]))):
             values.insert(email_index, name)
-    if len(values) > len(_IN_ORDER):
-        raise CommandError(Text("There are more than {most} values.", most=len(_IN_ORDER)))
+    if len(values) > len(_DEFAULT_COLUMNS):
+        raise CommandError(Text("There are more than {most} values.", most=len(_DEFAULT_COLUMNS)))
     name, *others = values
     if others and not is_stakeholder(others[0]) and _is_role(others[0]):
         others.insert(0, "")
-    return _person(name, address, **dict(zip(_IN_ORDER[1:], others, strict=False)))
+    return _make_person(name, address, **dict(zip(_DEFAULT_COLUMNS[1:], others, strict=False)))
 
 
-def _person(name: str, address: str, *, role: str = "", language: str = "", **values: str) -> ListedPerson:
+def _make_person(
+    name: str, address: str, *, role: str = "", language: str = "", **values: str
+) -> ListedPerson:
     """Validate a person's values. A missing name is derived from the email address.
 
     Raises:
@@ -314,49 +327,55 @@ def _person(name: str, address: str, *, role: str = "", language: str = "", **va
     if not name:
         raise CommandError(Text("There is no name."))
     for field, value in {"name": name, **values}.items():
-        if len(value) > _LONGEST[field]:
+        if len(value) > _MAX_VALUE_LENGTHS[field]:
             raise CommandError(
-                Text("The {field} is longer than {most} characters.", field=Code(field), most=_LONGEST[field])
+                Text(
+                    "The {field} is longer than {most} characters.",
+                    field=Code(field),
+                    most=_MAX_VALUE_LENGTHS[field],
+                )
             )
     return ListedPerson(
-        name, role=_role(role), address=address, language=find_language(language) or "", **values
+        name, role=_parse_role(role), email=address, language=find_language(language) or "", **values
     )
 
 
-def _is_role(typed: str) -> bool:
+def _is_role(text: str) -> bool:
     try:
-        return bool(typed and _role(typed))
+        return bool(text and _parse_role(text))
     except CommandError:
         return False
 
 
-def _role(typed: str) -> Role:
+def _parse_role(text: str) -> Role:
     """Parse a role's name in any supported language, or one of its aliases. The default is member."""
-    name = typed.casefold() or Role.MEMBER.value
+    name = text.casefold() or Role.MEMBER.value
     for role in Role:
         if matches_text(name, format_role(role).source):
             return role
     for word in (name, *to_english_keywords(name)):
-        if word in ROLE_WORDS or word in {*Role}:
-            return ROLE_WORDS.get(word) or Role(word)
+        if word in ROLE_ALIASES or word in {*Role}:
+            return ROLE_ALIASES.get(word) or Role(word)
     roles = join_and(*map(format_role, Role))
-    raise CommandError(Text("There is no role “{role}”, only {roles}.", role=typed, roles=roles))
+    raise CommandError(Text("There is no role “{role}”, only {roles}.", role=text, roles=roles))
 
 
-def without_passwords(pasted: str) -> str:
+def remove_passwords(text: str) -> str:
     """Return a pasted list without passwords, so that it can be stored in a draft."""
-    return PastedList(pasted).without_passwords()
+    return PastedMemberList(text).without_passwords()
 
 
-def stakeholders_in(pasted: str) -> list[str]:
+def list_invited_stakeholders(text: str) -> list[str]:
     """List the distinct stakeholder groups of the people with an email address, for creating a group."""
     offered = {
-        translation for stakeholder in OFFERED_STAKEHOLDERS for translation in meanings(stakeholder.source)
+        translation
+        for stakeholder in OFFERED_STAKEHOLDERS
+        for translation in get_folded_translations(stakeholder.source)
     }
-    member_list, stakeholders = PastedList(pasted), dict[str, str]()
+    member_list, stakeholders = PastedMemberList(text), dict[str, str]()
     for _, line in member_list.lines:
         with suppress(CommandError):  # Invalid rows are reported when the invitations are sent.
-            for person in member_list.people(line, lambda name: fold_text(name) in offered):
-                if person.address and person.stakeholder:
+            for person in member_list.parse_line(line, lambda name: fold_text(name) in offered):
+                if person.email and person.stakeholder:
                     stakeholders.setdefault(fold_text(person.stakeholder), person.stakeholder)
     return [*stakeholders.values()]

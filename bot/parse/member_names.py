@@ -7,32 +7,34 @@ from typing import Any, Final
 
 from bot.framework.context import CommandContext
 from bot.i18n import Code, LazyText, Text
-from bot.ports import NamedRow
+from bot.ports import PersonMatch
 from bot.rendering.phrases import join_commas
 
-_SHOWN: Final = 5
+_MAX_CANDIDATES: Final = 5
 
 
-def several_called(ctx: CommandContext[Any], typed: str, found: Sequence[NamedRow]) -> LazyText:
+def format_ambiguous_name(ctx: CommandContext[Any], text: str, candidates: Sequence[PersonMatch]) -> LazyText:
     """Explain that a name matches several people.
 
     Without mentions, a member is shown the candidates with their participant numbers, because names may be
     identical.
     """
     if ctx.tx.capabilities.get(ctx.request.channel).has_mentions or ctx.membership_or_none is None:
-        return Text("Several people are called “{typed}”. Mention the one you mean with @.", typed=typed)
+        return Text("Several people are called “{typed}”. Mention the one you mean with @.", typed=text)
     people = []
-    for candidate in found[:_SHOWN]:
+    for candidate in candidates[:_MAX_CANDIDATES]:
         note = join_commas([candidate.name, *filter(None, [candidate.stakeholder])])
-        people.append(Text("{name} ({note})", name=Code(f"#{candidate.number}"), note=note))
+        people.append(Text("{name} ({note})", name=Code(f"#{candidate.participant}"), note=note))
     return Text(
         "Several people are called “{typed}”. Write the number of the one you mean: {people}",
-        typed=typed,
+        typed=text,
         people=join_commas(people),
     )
 
 
-def nobody_called(ctx: CommandContext[Any], typed: str, *, adds: bool = False) -> LazyText:
+def format_unknown_name(
+    ctx: CommandContext[Any], text: str, *, accepts_new_members: bool = False
+) -> LazyText:
     """Explain that a name matches nobody, and how to refer to the person instead.
 
     Args:
@@ -42,16 +44,16 @@ def nobody_called(ctx: CommandContext[Any], typed: str, *, adds: bool = False) -
     """
     if not ctx.tx.capabilities.get(ctx.request.channel).has_mentions:
         return Text(
-            "I know nobody called “{typed}” here. Write the name as it stands under Members.", typed=typed
+            "I know nobody called “{typed}” here. Write the name as it stands under Members.", typed=text
         )
-    if adds:
+    if accepts_new_members:
         return Text(
             "I know nobody called “{typed}” here. Mention one person with @. To add many at once: {list}",
-            typed=typed,
+            typed=text,
             list=Code("/member import"),
         )
     return Text(
         "I know nobody called “{typed}” here. Mention them with @, or see {list}.",
-        typed=typed,
+        typed=text,
         list=Code("/member list"),
     )

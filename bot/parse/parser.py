@@ -9,43 +9,43 @@ from typing import Any, Final, Generic
 
 from bot.errors import CommandError, ErrorCode, FieldError
 from bot.framework import payloads
-from bot.framework.buttons import PICK, PICKED
+from bot.framework.buttons import COMMAND_MENU_PARAM, COMMAND_MENU_PATH
 from bot.framework.commands import ConfirmWhen
 from bot.framework.error_replies import unknown_command_error
 from bot.framework.feature import Handler
 from bot.framework.payloads import is_undo
-from bot.framework.permissions import can_see
+from bot.framework.permissions import can_see_command
 from bot.framework.registry import Registry
 from bot.framework.signature import (
     CONTROL_VALUES,
-    INEXACT,
-    SURE,
-    UNBOUND,
-    WINDOW,
+    INEXACT_FLAG,
+    OPEN_FORM_FLAG,
+    SURE_PARAM,
+    UNBOUND_WORDS,
     CommandSignature,
     get_signature,
 )
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.interactions import Request, RequestSource, Suggestion
-from bot.parse.binder import bind
-from bot.parse.command_finder import ROOT, CommandFinder, CommandMatch
-from bot.parse.languages import TypedLanguages
+from bot.parse.binder import bind_tokens
+from bot.parse.command_finder import ROOT_COMMAND, CommandFinder, CommandMatch
+from bot.parse.languages import InputLanguageCache
 from bot.parse.tokenizer import (
-    LETTERED_ID,
     MAX_LINE_LENGTH,
+    SHORT_ID_PATTERN,
     UnclosedQuoteError,
     join_raw,
     parse_item_id,
-    tokenize,
+    tokenize_line,
 )
 from bot.parse.usage import make_excess_error, make_unbound_error
-from bot.parse.values import convert, visible
+from bot.parse.values import convert_arguments, normalize_input
 from bot.ports import T
 
 _MAX_BATCH_SIZE: Final = 20
 """The number of entities that one line may change."""
-_INLINE_CODE: Final = re.compile(rf"^(\s*/?(?:{ROOT}\s+)?/?[a-z]*\s*)`([^`]+)`\s*$")
+_INLINE_CODE: Final = re.compile(rf"^(\s*/?(?:{ROOT_COMMAND}\s+)?/?[a-z]*\s*)`([^`]+)`\s*$")
 """A line that was copied together with its backticks."""
 
 
@@ -88,23 +88,23 @@ class PreparedCommand(Generic[T]):
             self.wants_form
             or self.errors
             or not self.is_exact
-            or self.values.get(SURE)
+            or self.values.get(SURE_PARAM)
             or is_undo(self.request)
         ):
             return False
         when = self.signature.command.confirm.when
         if self.batch and ConfirmWhen.BATCH in when:
             return True
-        is_implicit = self.has_inferred_id or self.request.source is RequestSource.PRESS
+        is_implicit = self.has_inferred_id or self.request.source is RequestSource.CLICK
         return (ConfirmWhen.IMPLICIT if is_implicit else ConfirmWhen.EXPLICIT) in when
 
     @property
     def is_card_click(self) -> bool:
         """Whether it is a click on a channel message that changes something. Votes take this fastest path."""
         request = self.request
-        is_in_channel = not (request.channel.is_private or request.on_answer)
+        is_in_channel = not (request.channel.is_private or request.is_on_reply)
         return (
-            request.source is RequestSource.PRESS and not self.signature.command.read_only and is_in_channel
+            request.source is RequestSource.CLICK and not self.signature.command.read_only and is_in_channel
         )
 
 
@@ -122,8 +122,8 @@ class CommandParser(Generic[T]):
             if any(param.takes_user_group for param in signature.params)
         ]
         """The words in the paths of the commands that accept a user group."""
-        self.languages = TypedLanguages()
-        self._finder = CommandFinder(self.signatures, registry.letters)
+        self.languages = InputLanguageCache()
+        self._finder = CommandFinder(self.signatures, registry.id_prefixes)
 
     def parse(self, request: Request) -> PreparedCommand[T]:
         """Parse a request. Invalid arguments are collected in the result.
@@ -131,12 +131,12 @@ class CommandParser(Generic[T]):
         Raises:
             CommandError: The request names no command, or its line cannot be tokenized.
         """
-        if request.path == PICK:
+        if request.path == COMMAND_MENU_PATH:
             request = unpack_menu_choice(request)
-        if request.source is not RequestSource.PRESS:  # Button payloads are always in English.
-            self.languages.read(request)
+        if request.source is not RequestSource.CLICK:  # Button payloads are always in English.
+            self.languages.activate(request)
         prepared = self._parse_line(request) if request.line else self._parse_arguments(request)
-        if not can_see(prepared.signature.command.permission, request.actor):
+        if not can_see_command(prepared.signature.command.permission, request.actor):
             raise unknown_command_error(request.path)
         return _expand_batch(prepared)
 
@@ -148,9 +148,9 @@ class CommandParser(Generic[T]):
         """
         if len(line) > MAX_LINE_LENGTH:
             raise CommandError(Text("This is too long to be read. Please shorten it."), ErrorCode.MALFORMED)
-        line = _INLINE_CODE.sub(r"\1\2", visible(line)) if "`" in line else visible(line)
+        line = _INLINE_CODE.sub(r"\1\2", normalize_input(line)) if "`" in line else normalize_input(line)
         try:
-            return self._finder.find_command(tokenize(line.lstrip().removeprefix("/")))
+            return self._finder.find_command(tokenize_line(line.lstrip().removeprefix("/")))
         except UnclosedQuoteError as error:
             text = Text(
                 "A quote was opened and not closed, before “{start}”. Please close it.", start=error.excerpt
@@ -159,7 +159,7 @@ class CommandParser(Generic[T]):
 
     def _parse_line(self, request: Request) -> PreparedCommand[T]:
         match = self.find_command(request.line)
-        signature, binding = match.signature, bind(match.signature, match.tokens)
+        signature, binding = match.signature, bind_tokens(match.signature, match.tokens)
         prepared = prepare_command(request, self._handlers[signature.path], binding.arguments)
         if binding.unbound:
             errors = (make_unbound_error(signature, binding.unbound), *prepared.errors)
@@ -169,17 +169,19 @@ class CommandParser(Generic[T]):
     def _parse_arguments(self, request: Request) -> PreparedCommand[T]:
         if request.path not in self._handlers:
             raise unknown_command_error(request.path)
-        return prepare_command(request, self._handlers[request.path], request.given)
+        return prepare_command(request, self._handlers[request.path], request.arguments)
 
 
-def prepare_command(request: Request, handler: Handler[T], given: Mapping[str, str]) -> PreparedCommand[T]:
+def prepare_command(
+    request: Request, handler: Handler[T], raw_arguments: Mapping[str, str]
+) -> PreparedCommand[T]:
     """Convert named arguments, and apply the control values among them."""
     signature = get_signature(handler.command)
-    arguments = {name: value for name, value in given.items() if name not in CONTROL_VALUES}
-    values, missing, errors = convert(signature, arguments)
-    if UNBOUND in given:
-        errors = (make_excess_error(given[UNBOUND]), *errors)
-    is_exact, wants_form = not given.get(INEXACT), bool(given.get(WINDOW))
+    arguments = {name: value for name, value in raw_arguments.items() if name not in CONTROL_VALUES}
+    values, missing, errors = convert_arguments(signature, arguments)
+    if UNBOUND_WORDS in raw_arguments:
+        errors = (make_excess_error(raw_arguments[UNBOUND_WORDS]), *errors)
+    is_exact, wants_form = not raw_arguments.get(INEXACT_FLAG), bool(raw_arguments.get(OPEN_FORM_FLAG))
     return PreparedCommand(
         request, signature, handler, arguments, values, missing, errors, "", is_exact, wants_form
     )
@@ -192,10 +194,10 @@ def unpack_menu_choice(request: Request) -> Request:
         CommandError: The choice is not a valid button payload.
     """
     try:
-        path, arguments = payloads.decode_payload(request.given.get(PICKED, ""))
+        path, arguments = payloads.decode_payload(request.arguments.get(COMMAND_MENU_PARAM, ""))
     except ValueError as error:
-        raise unknown_command_error(PICK) from error
-    return replace(request, path=path, given=arguments)
+        raise unknown_command_error(COMMAND_MENU_PATH) from error
+    return replace(request, path=path, arguments=arguments)
 
 
 def _expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
@@ -204,12 +206,12 @@ def _expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
     if (
         param is None
         or ", " not in prepared.arguments.get(param.name, "")
-        or getattr(param.kind, "multiple", False)
+        or getattr(param.type, "multiple", False)
     ):
         return prepared
     ids = prepared.arguments[param.name].split(", ")
     is_complete = not (prepared.needs_form or prepared.errors or prepared.signature.command.read_only)
-    if not (is_complete and len(ids) <= _MAX_BATCH_SIZE and all(map(LETTERED_ID.fullmatch, ids))):
+    if not (is_complete and len(ids) <= _MAX_BATCH_SIZE and all(map(SHORT_ID_PATTERN.fullmatch, ids))):
         return prepared
     first, *others = (
         prepare_command(prepared.request, prepared.handler, {**prepared.arguments, param.name: short_id})

@@ -15,48 +15,52 @@ from bot.i18n.input_words import matches_text
 from bot.models.charter_values import MIN_VOTERS, QuorumRule
 from bot.models.interactions import FieldType, FormField, Suggestion
 
-USUAL: Final = QuorumRule(Fraction(1, 2), timedelta(days=3))
-HALF: Final = QuorumRule(Fraction(1, 2))
-ANOTHER: Final = QuorumRule(Fraction(1, 2), USUAL.after, few=-1)
+DEFAULT_QUORUM: Final = QuorumRule(Fraction(1, 2), timedelta(days=3))
+HALF_QUORUM: Final = QuorumRule(Fraction(1, 2))
+CUSTOM_QUORUM: Final = QuorumRule(Fraction(1, 2), DEFAULT_QUORUM.reduced_after, reduced_quorum=-1)
 """The placeholder for the choice **Another number**. A second form asks for the number."""
-MOST: Final = 99_999
+MAX_QUORUM: Final = 99_999
 
-QUESTION: Final = Text("How many must vote?")
-_NUMBER: Final = Text("A number from 3 on, such as 15.")
+QUORUM_LABEL: Final = Text("How many must vote?")
+_NUMBER_HINT: Final = Text("A number from 3 on, such as 15.")
 _CHOICES: Final = {
-    "usual": (Text("The usual number"), USUAL),
-    "half": (Text("Half"), HALF),
-    "three": (Text("Three people"), QuorumRule(USUAL.share, USUAL.after, MIN_VOTERS)),
-    "another": (Text("Another number"), ANOTHER),
+    "usual": (Text("The usual number"), DEFAULT_QUORUM),
+    "half": (Text("Half"), HALF_QUORUM),
+    "three": (
+        Text("Three people"),
+        QuorumRule(DEFAULT_QUORUM.share, DEFAULT_QUORUM.reduced_after, MIN_VOTERS),
+    ),
+    "another": (Text("Another number"), CUSTOM_QUORUM),
 }
 
 
-def _read(given: str) -> QuorumRule:
+def _parse_choice(text: str) -> QuorumRule:
     for value, (label, rule) in _CHOICES.items():
-        if given.casefold() == value or matches_text(given, label.source):
+        if text.casefold() == value or matches_text(text, label.source):
             return rule
-    if not given.isdecimal() or not MIN_VOTERS <= int(given) <= MOST:
-        raise ValueError(given)
-    return QuorumRule(USUAL.share, USUAL.after, int(given))
+    if not text.isdecimal() or not MIN_VOTERS <= int(text) <= MAX_QUORUM:
+        raise ValueError(text)
+    return QuorumRule(DEFAULT_QUORUM.share, DEFAULT_QUORUM.reduced_after, int(text))
 
 
-def typed(turnout: QuorumRule) -> str:
+def format_quorum_argument(rule: QuorumRule) -> str:
     """Format a quorum rule as a user would type it: the name of a choice, or a number."""
     return next(
-        (value for value, (_, choice) in _CHOICES.items() if choice == turnout), str(turnout.few or "usual")
+        (value for value, (_, choice) in _CHOICES.items() if choice == rule),
+        str(rule.reduced_quorum or "usual"),
     )
 
 
-PARAMETER: Final = CustomParam(
+QUORUM_PARAM: Final = CustomParam(
     description=Text("how many must vote: usual, half, or a number"),
-    label=QUESTION,
-    parse=_read,
+    label=QUORUM_LABEL,
+    parse=_parse_choice,
     hint=Text("Write usual, half, or a number from 3 on."),
     max_length=40,
 )
 
 
-def menu(chosen: QuorumRule | None, usual: int | None = None) -> FormField:
+def make_menu_field(current: QuorumRule | None, default_count: int | None = None) -> FormField:
     """Build the quorum menu for a parameter called `turnout`.
 
     Args:
@@ -64,26 +68,26 @@ def menu(chosen: QuorumRule | None, usual: int | None = None) -> FormField:
         default_count: The default quorum for this group, if its size is known.
     """
     labels: dict[str, LazyText] = {value: label for value, (label, _) in _CHOICES.items()}
-    if usual is not None:
-        labels["usual"] = Text("The usual number: {n}", n=usual)
-    argument = typed(chosen or USUAL)
+    if default_count is not None:
+        labels["usual"] = Text("The usual number: {n}", n=default_count)
+    argument = format_quorum_argument(current or DEFAULT_QUORUM)
     value = argument if argument in _CHOICES else "another"
     choices = tuple(Suggestion(*choice) for choice in labels.items())
-    return FormField("turnout", QUESTION, FieldType.MENU, required=True, value=value, choices=choices)
+    return FormField("turnout", QUORUM_LABEL, FieldType.SELECT, required=True, value=value, choices=choices)
 
 
-def number_field(given: str = "", now: QuorumRule | None = None) -> FormField:
+def make_number_field(text: str = "", current: QuorumRule | None = None) -> FormField:
     """Build the field that asks for a custom quorum.
 
     Args:
         text: What the user entered before.
         current: The group's rule, which supplies the initial value after **Another number**.
     """
-    if given == "another":
-        given = str(now.few) if now and now.few else ""
-    return FormField("turnout", QUESTION, required=True, hint=_NUMBER, value=given, most=40)
+    if text == "another":
+        text = str(current.reduced_quorum) if current and current.reduced_quorum else ""
+    return FormField("turnout", QUORUM_LABEL, required=True, hint=_NUMBER_HINT, value=text, max_length=40)
 
 
-def asks_for_number(given: str) -> bool:
+def needs_number_field(text: str) -> bool:
     """Return whether an argument needs the number field, because the menu cannot show it."""
-    return bool(given) and (given == "another" or given not in _CHOICES)
+    return bool(text) and (text == "another" or text not in _CHOICES)

@@ -9,19 +9,25 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from bot.dates.durations import span_in
-from bot.dates.predicates import BOUNDS, is_date, is_number, is_time, resembles_date_word
+from bot.dates.durations import parse_offset
+from bot.dates.predicates import (
+    BOUNDARY_WORDS,
+    is_date,
+    is_date_or_recurrence,
+    is_number,
+    resembles_date_word,
+)
 from bot.framework.commands import Sentence
 from bot.framework.params import Syntax
 from bot.framework.signature import CommandSignature, Param
 from bot.i18n.catalog import fold_text
 from bot.i18n.input_words import keyword_set, list_sentence_words
 from bot.parse.matchers import MAX_VALUE_WORDS, match_value
-from bot.parse.tokenizer import Token, is_quoted_text, join_raw, join_tokens, tokenize
+from bot.parse.tokenizer import Token, is_quoted_text, join_raw, join_tokens, tokenize_line
 
 _MAX_TEXT_WORDS: Final = 40
 _CONJUNCTIONS: Final = keyword_set("and or &")
-_PREPOSITIONS: Final = BOUNDS | {"of", "about", "for"}
+_PREPOSITIONS: Final = BOUNDARY_WORDS | {"of", "about", "for"}
 """A date that follows one of these may belong to the text: `prepare for thursday`."""
 _DATE_MODIFIERS: Final = _PREPOSITIONS | _CONJUNCTIONS | {"not", "no"}
 """A text that ends with one of these may have taken it from the date: `call not friday`."""
@@ -46,7 +52,7 @@ def match_sentence(
         contains a mention or another date, or if a word at its ends may belong to a neighbour.
     """
     for template in (sentence.template for sentence in signature.command.list_entry_points(Sentence)):
-        conditions = {token.name: token.value for token in tokenize(template) if token.name}
+        conditions = {token.name: token.value for token in tokenize_line(template) if token.name}
         words = [word for word in template.split() if ":" not in word]
         elements = [signature.by_name[word[1:-1]] if word.startswith("{") else word for word in words]
         if not conditions.items() <= named.items() or any(f"{{{name}}}" in words for name in named):
@@ -107,7 +113,7 @@ def _is_exact(spans: Mapping[Param, Sequence[Token]], elements: Sequence[Element
         and not any("@" in token.raw or token.name for token in text)
         and text[0].raw.casefold() not in _CONJUNCTIONS  # `@ben and Cleo draft it`
         and text[-1].raw.casefold() not in _DATE_MODIFIERS
-        and not any(span_in(join_raw(span)) for span in spans.values())  # `shorten it by 10 minutes`
+        and not any(parse_offset(join_raw(span)) for span in spans.values())  # `shorten it by 10 minutes`
         and all(_has_clear_start(date, text[-1]) for date in dates)
         and not _contains_date(text)
     )
@@ -125,7 +131,7 @@ def _has_clear_start(date: Sequence[Token], previous: Token) -> bool:
 
 def _contains_date(tokens: Sequence[Token]) -> bool:
     return any(
-        is_time(join_raw(tokens[start:end]).rstrip(",;:"))
+        is_date_or_recurrence(join_raw(tokens[start:end]).rstrip(",;:"))
         for start in range(len(tokens))
         for end in range(start + 1, min(start + MAX_VALUE_WORDS, len(tokens)) + 1)
     )

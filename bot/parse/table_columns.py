@@ -11,7 +11,7 @@ from typing import Final
 
 from bot.i18n.catalog import fold_text
 
-ADDRESS: Final = re.compile(r"<?\"?(?:['‘“]?mailto:)?([^\s<>()\[\],;:\"@]+@[^\s<>()\[\],;:\"]*)\"?>?")
+EMAIL_PATTERN: Final = re.compile(r"<?\"?(?:['‘“]?mailto:)?([^\s<>()\[\],;:\"@]+@[^\s<>()\[\],;:\"]*)\"?>?")
 """Anything that is meant as an address. Malformed ones match too, so that they are refused and not taken as names."""
 
 _HEADINGS: Final[Mapping[str, str]] = {
@@ -59,7 +59,7 @@ _INACTIVE: Final = frozenset(
         "|已停用|停用|已封禁|机器人|معطل|غير نشط|محظور".split("|"),
     )
 )
-STATUS: Final = "status"
+STATUS_COLUMN: Final = "status"
 """A column that marks accounts which are not to be imported."""
 
 
@@ -97,18 +97,18 @@ def identify_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> t
     )
     if _count_addresses(rows, best):
         values = [row[best] for row in rows if best < len(row) and row[best]]
-        has_names = columns[best] == "name" and not all(map(ADDRESS.fullmatch, values))
+        has_names = columns[best] == "name" and not all(map(EMAIL_PATTERN.fullmatch, values))
         columns = ["" if column == "address" else column for column in columns]
         columns[best] = "name" if has_names else "address"
     for index, column in enumerate(columns):
         is_repeated = column in columns[:index] and column not in ("password", "locked")
         if not column or is_repeated:
             is_status = any(is_inactive(row[index]) for row in rows if index < len(row))
-            columns[index] = STATUS if is_status else ""
+            columns[index] = STATUS_COLUMN if is_status else ""
     return tuple(columns)
 
 
 def _count_addresses(rows: Sequence[Sequence[str]], index: int) -> int:
     """Count different addresses, so that a column such as "Invited by" is not taken for the members' own."""
     cells = (row[index] for row in rows if index < len(row) and "@" in row[index])
-    return len({match[1].casefold() for cell in cells if (match := ADDRESS.search(cell))})
+    return len({match[1].casefold() for cell in cells if (match := EMAIL_PATTERN.search(cell))})

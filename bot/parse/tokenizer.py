@@ -10,11 +10,11 @@ import re
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from bot.models.arguments import CYRILLIC_ID, LATIN_LETTERS, PART, SEPARATORS
+from bot.models.arguments import CYRILLIC_ID, CYRILLIC_TO_LATIN, ITEM_SUFFIX, SEPARATORS
 
 MAX_LINE_LENGTH: Final = 200_000
 """Characters. Longer lines are not tokenized."""
-LETTERED_ID: Final = re.compile(rf"[A-Za-z]-?[0-9]{{1,9}}(?:{PART})?")
+SHORT_ID_PATTERN: Final = re.compile(rf"[A-Za-z]-?[0-9]{{1,9}}(?:{ITEM_SUFFIX})?")
 """A short id in a line: `P-1`, `p1` or `P-7.5`."""
 
 _CLOSING_QUOTES: Final = {'"': "", "“": "”", "„": "”“", "”": "”", "«": "»", "»": "«»"}
@@ -29,7 +29,7 @@ _ESCAPE: Final = re.compile(r'\\(["\\])')
 _PREFIX: Final = re.compile(r"(\s*)(?:([^\W\d]{1,32})[:：](?!//))?")
 """The whitespace and the name in front of a value."""
 _WORD: Final = re.compile(rf"[{SEPARATORS}](?=[{''.join(_OPENING_QUOTES)}])|\S*")
-_ID_NUMBER: Final = re.compile(rf"([0-9]{{1,9}})((?:{PART})?)")
+_ID_NUMBER: Final = re.compile(rf"([0-9]{{1,9}})((?:{ITEM_SUFFIX})?)")
 
 
 class Token(NamedTuple):
@@ -54,7 +54,7 @@ class UnclosedQuoteError(ValueError):
         self.excerpt = excerpt
 
 
-def tokenize(line: str) -> list[Token]:
+def tokenize_line(line: str) -> list[Token]:
     """Split a line into tokens.
 
     Raises:
@@ -94,7 +94,7 @@ def _read_word(line: str, start: int) -> tuple[str, int]:
     match = _WORD.match(line, start)
     assert match is not None, "the pattern matches the empty string"
     word = match[0]
-    return LATIN_LETTERS[word[0]] + word[1:] if CYRILLIC_ID.fullmatch(word) else word, match.end()
+    return CYRILLIC_TO_LATIN[word[0]] + word[1:] if CYRILLIC_ID.fullmatch(word) else word, match.end()
 
 
 def join_raw(tokens: Sequence[Token]) -> str:

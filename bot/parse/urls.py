@@ -16,6 +16,6 @@ def is_public_url(link: str) -> bool:
     return parts.scheme in ("http", "https") and bool(parts.hostname) and not any(map(str.isspace, link))
 
 
-def invalid_url_text() -> Text:
+def format_invalid_url() -> Text:
     """Return the error message for a link that is not an HTTP or HTTPS URL."""
     return Text("A link starts with {secure} or {plain}.", secure=Code("https://"), plain=Code("http://"))

@@ -5,49 +5,46 @@ its writing direction differs from the sentence's.
 """
 
 from __future__ import annotations
+
 import logging
 import re
 import unicodedata
 from collections.abc import Callable
 from dataclasses import replace
-from datetime import UTC
-from datetime import datetime
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from fractions import Fraction
-from functools import cache
-from functools import lru_cache
-from typing import Protocol
-from typing import assert_never
-from bot.addresses import AccountRef
-from bot.addresses import ChannelRef
-from bot.addresses import MessageRef
-from bot.dates.timezones import get_city_name
-from bot.dates.timezones import get_timezone
+from functools import cache, lru_cache
+from typing import Protocol, assert_never
+
+from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.dates.timezones import get_city_name, get_timezone
 from bot.frozen import frozen
-from bot.i18n import Bold
-from bot.i18n import Code
-from bot.i18n import Deadline
-from bot.i18n import DueDate
-from bot.i18n import LazyText
-from bot.i18n import Link
-from bot.i18n import LongDate
-from bot.i18n import Plural
-from bot.i18n import Quoted
-from bot.i18n import RelativeTime
-from bot.i18n import ShortDate
-from bot.i18n import ShortDateTime
-from bot.i18n import ShortDay
-from bot.i18n import StakeholderName
-from bot.i18n import Text
-from bot.i18n import TextArg
-from bot.i18n import TextList
-from bot.i18n import TimezoneCity
-from bot.i18n import catalog
-from bot.i18n import source_of
-from bot.i18n.translated import in_language
+from bot.i18n import (
+    Bold,
+    Code,
+    Deadline,
+    DueDate,
+    LazyText,
+    Link,
+    LongDate,
+    Plural,
+    Quoted,
+    RelativeTime,
+    ShortDate,
+    ShortDateTime,
+    ShortDay,
+    StakeholderName,
+    Text,
+    TextArg,
+    TextList,
+    TimezoneCity,
+    catalog,
+    get_source_text,
+)
+from bot.i18n.translated import select_translation
 from bot.models.interactions import UserLocale
 from bot.models.members import OFFERED_STAKEHOLDERS
-from bot.rendering.text_width import FIRST_WIDE
+from bot.rendering.text_width import FIRST_WIDE_CHARACTER
 
 log = logging.getLogger(__name__)
 
@@ -55,69 +52,69 @@ _PLACEHOLDER = re.compile(r"\{([A-Za-z_]\w*)\}")
 
 _ISOLATE, _END_OF_ISOLATE = "\u2068", "\u2069"
 _RIGHT_TO_LEFT = frozenset(("R", "AL", "AN"))
-_AS_TYPED = dict.fromkeys("⟦〚⟬〘〖⦃⦅｟⦇⦋⦍⦏⁅⹕⹗", "[") | dict.fromkeys("⟧〛⟭〙〗⦄⦆｠⦈⦌⦎⦐⁆⹖⹘", "]")
+_BRACKET_REPLACEMENTS = dict.fromkeys("⟦〚⟬〘〖⦃⦅｟⦇⦋⦍⦏⁅⹕⹗", "[") | dict.fromkeys("⟧〛⟭〙〗⦄⦆｠⦈⦌⦎⦐⁆⹖⹘", "]")
 """Plain replacements for the brackets reserved for badges (`phrases.with_badge`), and for their lookalikes."""
-_DISTURBING = re.compile(
-    f"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u206f\ud800-\udfff{''.join(_AS_TYPED)}]"
+_UNSAFE_CHARACTER = re.compile(
+    f"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u206f\ud800-\udfff{''.join(_BRACKET_REPLACEMENTS)}]"
 )
 _NEW_LINES = frozenset("\r\x0b\x0c\x85\u2028\u2029")
-_UNKNOWN = "\ufffd"
-_NUMBERED = re.compile(r"[A-Z0-9]{6,}", re.ASCII)
+_REPLACEMENT_CHARACTER = "\ufffd"
+_OPAQUE_CHANNEL_ID = re.compile(r"[A-Z0-9]{6,}", re.ASCII)
 """A platform's channel id, which means nothing to a user."""
 _QUOTED_OR_PARAMETER = re.compile(
     r'"(?:[^"\\]|\\.)*"|[“„«][^”“»]*[”“»]|(?P<name>(?<![^\s\[])[a-z_]+:(?!/))', re.DOTALL
 )
 """A quoted text with its escapes, as the tokenizer reads it, or a parameter name at the start of a word."""
-_PRIVATELY = Text("a private conversation")
-_ENDS = (".", "?", "!")
-_WITHOUT_BLANKS = frozenset(("zh", "ja"))
+_PRIVATE_CONVERSATION = Text("a private conversation")
+_SENTENCE_ENDINGS = (".", "?", "!")
+_LANGUAGES_WITHOUT_SPACES = frozenset(("zh", "ja"))
 """Languages that put no space between sentences."""
-_OWN_END = (RelativeTime, ShortDateTime, DueDate, ShortDay, Text)
+_SELF_PUNCTUATED_TYPES = (RelativeTime, ShortDateTime, DueDate, ShortDay, Text)
 """Argument types whose output may already end with a full stop."""
 
 
 class Markup(Protocol):
     """A platform's way of rendering the parts of a message. Every result is safe to send as it is."""
 
-    def words(self, text: str, reader: UserLocale) -> str:
+    def render_literal(self, text: str, locale: UserLocale) -> str:
         """Render the bot's own words, numbers and punctuation."""
         ...
 
-    def typed(self, text: str) -> str:
+    def render_user_text(self, text: str) -> str:
         """Render user input exactly as written, without formatting, disguised links or pings.
 
         The text has already been sanitised, but may contain line breaks and tabs.
         """
         ...
 
-    def code(self, text: str, reader: UserLocale) -> str:
+    def render_code(self, text: str, locale: UserLocale) -> str:
         """Render a command or a short id."""
         ...
 
-    def bold(self, written: str) -> str:
+    def render_bold(self, rendered: str) -> str:
         """Emphasise text that has already been rendered."""
         ...
 
-    def link(self, written: str, to: MessageRef | str) -> str:
+    def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Link already rendered text to a message on this platform, or to a URL."""
         ...
 
-    def mention(self, account: AccountRef) -> str:
+    def render_mention(self, account: AccountRef) -> str:
         """Render a mention, which pings if the account is on this platform."""
         ...
 
-    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
+    def render_channel(self, channel: ChannelRef, locale: UserLocale) -> str:
         """Render a reference to a channel, which is a link if the channel is on this platform."""
         ...
 
-    def moment(self, at: datetime, reader: UserLocale) -> str:
+    def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Render a full date and time in the recipient's time zone."""
 
-    def day(self, at: datetime, reader: UserLocale) -> str:
+    def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
         """Render the full date of an instant in the recipient's time zone."""
         ...
 
-    def date(self, date: ShortDate, reader: UserLocale) -> str:
+    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
         """Render a short date argument as compactly as the platform allows."""
         ...
 
@@ -126,172 +123,184 @@ class Markup(Protocol):
 class PlainMarkup:
     """The markup for unformatted text, used in terminals and notifications."""
 
-    named: Callable[[AccountRef], str] | None = None
+    resolve_name: Callable[[AccountRef], str] | None = None
     """A function that returns an account's display name, for platforms whose user ids are not names."""
-    distances: bool = False
+    show_relative: bool = False
     """Whether to add relative times. They suit text that is read at once, but would go stale on a button."""
 
-    def words(self, text: str, reader: UserLocale) -> str:
+    def render_literal(self, text: str, locale: UserLocale) -> str:
         """Return the text unchanged."""
         return text
 
-    def typed(self, text: str) -> str:
+    def render_user_text(self, text: str) -> str:
         """Return the text unchanged, because plain text needs no escaping."""
         return text
 
-    def code(self, text: str, reader: UserLocale) -> str:
+    def render_code(self, text: str, locale: UserLocale) -> str:
         """Return the command or short id unchanged."""
         return text
 
-    def bold(self, written: str) -> str:
+    def render_bold(self, rendered: str) -> str:
         """Return the text without emphasis."""
-        return written
+        return rendered
 
-    def link(self, written: str, to: MessageRef | str) -> str:
+    def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Return the link's text without its target."""
-        return written
+        return rendered
 
-    def mention(self, account: AccountRef) -> str:
+    def render_mention(self, account: AccountRef) -> str:
         """Render an account as "@name"."""
-        return f"@{sanitize(self.named(account) if self.named else account.user)}"
+        return f"@{sanitize_text(self.resolve_name(account) if self.resolve_name else account.user)}"
 
-    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
+    def render_channel(self, channel: ChannelRef, locale: UserLocale) -> str:
         """Render a channel as "#name", or describe it if it is private or only has an opaque id."""
         if channel.is_private:
-            return format_text(_PRIVATELY, reader, self)
-        if _NUMBERED.fullmatch(channel.channel):
+            return format_text(_PRIVATE_CONVERSATION, locale, self)
+        if _OPAQUE_CHANNEL_ID.fullmatch(channel.channel):
             return format_text(
-                Text("a channel on {platform}", platform=channel.platform.capitalize()), reader, self
+                Text("a channel on {platform}", platform=channel.platform.capitalize()), locale, self
             )
-        return f"#{sanitize(channel.channel)}"
+        return f"#{sanitize_text(channel.channel)}"
 
-    def moment(self, at: datetime, reader: UserLocale) -> str:
+    def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Render a full date and time, followed by the city or offset of the time zone."""
-        return spelt(at, reader)
+        return format_full_datetime(instant, locale)
 
-    def day(self, at: datetime, reader: UserLocale) -> str:
+    def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
         """Render a date with its weekday and year."""
-        return catalog.day(on_clock(at, reader)[0], reader.language)
+        return catalog.format_full_date(localize_datetime(instant, locale)[0], locale.language)
 
-    def date(self, date: ShortDate, reader: UserLocale) -> str:
+    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
         """Render a short date, followed by the relative time in brackets if `show_relative` is set."""
-        relative = away(date, reader) if self.distances else ""
+        relative = format_relative_date(date, locale) if self.show_relative else ""
         if not relative:
-            return format_short_date(date, reader)
-        return format_short_date(date, reader) + (
-            f"（{relative}）" if reader.language[:2] in _WITHOUT_BLANKS else f" ({relative})"
+            return format_short_date(date, locale)
+        return format_short_date(date, locale) + (
+            f"（{relative}）" if locale.language[:2] in _LANGUAGES_WITHOUT_SPACES else f" ({relative})"
         )
 
 
 _PLAIN = PlainMarkup()
-_CLOSED = re.compile(r"(</\w+>)+$")
+_TRAILING_TAGS = re.compile(r"(</\w+>)+$")
 """The closing HTML tags that follow a date on a web page."""
 
 
-def format_text(words: LazyText, reader: UserLocale, markup: Markup) -> str:
+def format_text(message: LazyText, locale: UserLocale, markup: Markup) -> str:
     """Translate a message into the recipient's language and render it with a markup.
 
     Raises:
         ValueError: The template names an argument that was not given. This is always a programming error,
             and never caused by a translation.
     """
-    if isinstance(words, Text) and reader.language == catalog.SOURCE_LANGUAGE:
-        before, rest = _pieces(words.source)
+    if isinstance(message, Text) and locale.language == catalog.SOURCE_LANGUAGE:
+        before, rest = _split_template(message.source)
     else:
-        before, rest = _pieces(_template(words, reader.language))
-    rendered, args = markup.words(before, reader) if before else "", words.args
+        before, rest = _split_template(_get_template(message, locale.language))
+    rendered, args = markup.render_literal(before, locale) if before else "", message.args
     for name, after in rest:
         if name not in args:
-            raise ValueError(f"no argument {name!r} for {source_of(words)!r}")
+            raise ValueError(f"no argument {name!r} for {get_source_text(message)!r}")
         arg = args[name]
-        rendered += _argument(arg, reader, markup)
+        rendered += _render_argument(arg, locale, markup)
         if after:
-            if after[0] == "." and isinstance(arg, _OWN_END) and _CLOSED.sub("", rendered).endswith(_ENDS):
+            if (
+                after[0] == "."
+                and isinstance(arg, _SELF_PUNCTUATED_TYPES)
+                and _TRAILING_TAGS.sub("", rendered).endswith(_SENTENCE_ENDINGS)
+            ):
                 after = after[1:]  # "8 déc." or a question already ends the sentence.
-            if after[:1] == " " and _is_row(rendered[-1:], after[1:2], reader):
+            if after[:1] == " " and _should_omit_space(rendered[-1:], after[1:2], locale):
                 after = after[1:]
-            rendered += markup.words(after, reader)
+            rendered += markup.render_literal(after, locale)
     return rendered
 
 
-def _is_row(last: str, first: str, reader: UserLocale) -> bool:
+def _should_omit_space(last: str, first: str, locale: UserLocale) -> bool:
     """Return whether to drop a space between wide characters, or after wide punctuation.
 
     The space in `周五 23:59` is kept.
     """
-    is_wide = last > FIRST_WIDE and (first > FIRST_WIDE or not last.isalnum())
-    return is_wide and reader.language[:2] in _WITHOUT_BLANKS
+    is_wide = last > FIRST_WIDE_CHARACTER and (first > FIRST_WIDE_CHARACTER or not last.isalnum())
+    return is_wide and locale.language[:2] in _LANGUAGES_WITHOUT_SPACES
 
 
-def _argument(arg: TextArg, reader: UserLocale, markup: Markup) -> str:
+def _render_argument(arg: TextArg, locale: UserLocale, markup: Markup) -> str:
     match arg:
         case str():
-            text = sanitize(arg if type(arg) is str else in_language(arg, reader.reads, reader.language))
-            return _isolated(text, markup.typed(text), reader)
+            text = sanitize_text(
+                arg
+                if type(arg) is str
+                else select_translation(arg, locale.unsupported_locale, locale.language)
+            )
+            return _isolate_direction(text, markup.render_user_text(text), locale)
         case int():
-            return markup.words(catalog.number(arg, reader.language), reader)
+            return markup.render_literal(catalog.format_number(arg, locale.language), locale)
         case Text() | Plural():
-            return format_text(arg, reader, markup)
+            return format_text(arg, locale, markup)
         case Code():
-            code = sanitize(arg.text if isinstance(arg.text, str) else format_text(arg.text, reader, _PLAIN))
-            return _isolated(code, markup.code(translate_parameters(code, reader.language), reader), reader)
+            code = sanitize_text(
+                arg.text if isinstance(arg.text, str) else format_text(arg.text, locale, _PLAIN)
+            )
+            return _isolate_direction(
+                code, markup.render_code(translate_parameters(code, locale.language), locale), locale
+            )
         case Bold():
-            return markup.bold(_argument(arg.arg, reader, markup))
+            return markup.render_bold(_render_argument(arg.content, locale, markup))
         case Quoted():
-            return _argument(arg.arg, reader, markup).replace("\n", "\n│ ")
+            return _render_argument(arg.content, locale, markup).replace("\n", "\n│ ")
         case Link():
-            return markup.link(_argument(arg.arg, reader, markup), arg.to)
+            return markup.render_link(_render_argument(arg.content, locale, markup), arg.target)
         case datetime():
-            return markup.moment(arg, reader)
+            return markup.render_datetime(arg, locale)
         case timedelta():
-            return markup.words(_distance(arg, reader), reader)
+            return markup.render_literal(_format_delta(arg, locale), locale)
         case RelativeTime() | ShortDateTime() | DueDate() | ShortDay():
-            return markup.date(arg, reader)
+            return markup.render_short_date(arg, locale)
         case LongDate():
-            return markup.day(arg.at, reader)
+            return markup.render_long_date(arg.instant, locale)
         case Deadline():
-            return _deadline(arg.at, reader, markup)
+            return _render_deadline(arg.instant, locale, markup)
         case TimezoneCity():
-            city_name = city(arg.zone, reader)
-            return _isolated(city_name, markup.typed(city_name), reader)
+            city_name = format_timezone(arg.timezone, locale)
+            return _isolate_direction(city_name, markup.render_user_text(city_name), locale)
         case StakeholderName():
-            name = sanitize(_usual_name(arg.name, reader.language))
-            return _isolated(name, markup.typed(name), reader)
+            name = sanitize_text(_translate_stakeholder(arg.name, locale.language))
+            return _isolate_direction(name, markup.render_user_text(name), locale)
         case AccountRef():
-            mention = markup.mention(arg)
-            return _isolated(mention, mention, reader)
+            mention = markup.render_mention(arg)
+            return _isolate_direction(mention, mention, locale)
         case ChannelRef():
-            channel = markup.channel(arg, reader)
-            return _isolated(channel, channel, reader)
+            channel = markup.render_channel(arg, locale)
+            return _isolate_direction(channel, channel, locale)
         case TextList():
-            items = [_argument(item, reader, markup) for item in arg.items]
-            return catalog.joined(items, reader.language, alternatives=arg.alternatives)
+            items = [_render_argument(item, locale, markup) for item in arg.items]
+            return catalog.join_localized(items, locale.language, alternatives=arg.alternatives)
         case Fraction():  # Checked last, because `isinstance` is slow for `Fraction`.
-            return markup.words(catalog.number(arg, reader.language), reader)
+            return markup.render_literal(catalog.format_number(arg, locale.language), locale)
         case _:
             assert_never(arg)
 
 
-def _usual_name(name: str, language: str) -> str:
+def _translate_stakeholder(name: str, language: str) -> str:
     """Translate the name of a standard stakeholder group, and return any other name unchanged."""
-    source = _usual_names().get(catalog.fold_text(name))
+    source = _index_stakeholder_names().get(catalog.fold_text(name))
     if source is None:
         return name
-    translated = catalog.translate(source, language)
+    translated = catalog.translate_text(source, language)
     if catalog.fold_text(name) == catalog.fold_text(translated):
         return name
     return translated if name[:1].isupper() else translated[:1].lower() + translated[1:]
 
 
 @cache
-def _usual_names() -> dict[str, str]:
+def _index_stakeholder_names() -> dict[str, str]:
     """Map the standard stakeholder group names of all languages to their English source text."""
     pairs = [
         (stakeholder.source, language)
         for stakeholder in OFFERED_STAKEHOLDERS
         for language in catalog.list_languages()
     ]
-    return {catalog.fold_text(catalog.translate(source, language)): source for source, language in pairs}
+    return {catalog.fold_text(catalog.translate_text(source, language)): source for source, language in pairs}
 
 
 def translate_parameters(line: str, language: str) -> str:
@@ -302,114 +311,123 @@ def translate_parameters(line: str, language: str) -> str:
     if language == catalog.SOURCE_LANGUAGE or ":" not in line:
         return line
     return _QUOTED_OR_PARAMETER.sub(
-        lambda match: catalog.translate(match[0], language) if match["name"] else match[0], line
+        lambda match: catalog.translate_text(match[0], language) if match["name"] else match[0], line
     )
 
 
 # Dates and times
 
 
-def spelt(at: datetime, reader: UserLocale) -> str:
+def format_full_datetime(instant: datetime, locale: UserLocale) -> str:
     """Format an instant in the recipient's time zone: "Tuesday 1 December 2026, 15:00 in Paris"."""
-    local = on_clock(at, reader)[0]
-    text = Text("{day}, {time}", day=catalog.day(local, reader.language), time=f"{local:%H:%M}")
-    return _with_place(format_text(text, reader, _PLAIN), at, reader)
+    local = localize_datetime(instant, locale)[0]
+    text = Text("{day}, {time}", day=catalog.format_full_date(local, locale.language), time=f"{local:%H:%M}")
+    return _append_timezone(format_text(text, locale, _PLAIN), instant, locale)
 
 
-def _with_place(moment: str, at: datetime, reader: UserLocale) -> str:
+def _append_timezone(formatted: str, instant: datetime, locale: UserLocale) -> str:
     """Append the city or offset of the time zone, and both in the hour that daylight saving repeats."""
-    local, timezone = on_clock(at, reader)
+    local, timezone = localize_datetime(instant, locale)
     if timezone.startswith("UTC"):
-        return f"{moment} {timezone}"
+        return f"{formatted} {timezone}"
     text = format_text(
-        Text("{moment} in {place}", moment=moment, place=TimezoneCity(timezone)), reader, _PLAIN
+        Text("{moment} in {place}", moment=formatted, place=TimezoneCity(timezone)), locale, _PLAIN
     )
     is_repeated = local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset()
     return f"{text} (UTC{local.isoformat()[-6:]})" if is_repeated else text
 
 
-def format_short_date(date: ShortDate, reader: UserLocale) -> str:
+def format_short_date(date: ShortDate, locale: UserLocale) -> str:
     """Format a date as "Tue 8 Dec, 12:00" or "Tue 8 Dec", adding the year unless it is the current one."""
-    local = day_of(date, reader) if isinstance(date, DueDate | ShortDay) else on_clock(date.at, reader)[0]
-    this_year = reader.now is not None and on_clock(reader.now, reader)[0].year == local.year
-    day = catalog.short_day(local, reader.language, year=not this_year)
+    local = (
+        localize_day(date, locale)
+        if isinstance(date, DueDate | ShortDay)
+        else localize_datetime(date.instant, locale)[0]
+    )
+    this_year = locale.now is not None and localize_datetime(locale.now, locale)[0].year == local.year
+    day = catalog.format_abbreviated_date(local, locale.language, with_year=not this_year)
     if isinstance(date, DueDate | ShortDay):
         return day
     time = f"{local.hour:02}:{local.minute:02}"
-    if reader.language == catalog.SOURCE_LANGUAGE:
+    if locale.language == catalog.SOURCE_LANGUAGE:
         return f"{day}, {time}"
-    return format_text(Text("{day}, {time}", day=day, time=time), reader, _PLAIN)
+    return format_text(Text("{day}, {time}", day=day, time=time), locale, _PLAIN)
 
 
-def format_date_with_city(date: ShortDate, reader: UserLocale) -> str:
+def format_date_with_city(date: ShortDate, locale: UserLocale) -> str:
     """Format a short date, adding the time zone's city to a time: "Tue 15 Dec, 18:00 in Accra".
 
     This form is used in notifications and outside chat platforms.
     """
-    text = format_short_date(date, reader)
-    return text if isinstance(date, DueDate | ShortDay) else _with_place(text, date.at, reader)
+    text = format_short_date(date, locale)
+    return text if isinstance(date, DueDate | ShortDay) else _append_timezone(text, date.instant, locale)
 
 
-def city(zone: str, reader: UserLocale) -> str:
+def format_timezone(timezone: str, locale: UserLocale) -> str:
     """Return the city of a time zone in the recipient's language, or its offset if it has no city."""
-    if "/" not in zone or catalog.negotiate_language(reader.language) == catalog.SOURCE_LANGUAGE:
-        return get_city_name(zone)
-    return catalog.city(zone, reader.language)
+    if "/" not in timezone or catalog.negotiate_language(locale.language) == catalog.SOURCE_LANGUAGE:
+        return get_city_name(timezone)
+    return catalog.get_localized_city(timezone, locale.language)
 
 
-def away(date: ShortDate, reader: UserLocale) -> str:
+def format_relative_date(date: ShortDate, locale: UserLocale) -> str:
     """Format how far a date is from now: "in 7 days", "today".
 
     Returns "" for date types that are never shown as relative, or if the locale has no current time.
     """
-    if reader.now is None or isinstance(date, ShortDateTime | ShortDay):
+    if locale.now is None or isinstance(date, ShortDateTime | ShortDay):
         return ""
     if isinstance(date, RelativeTime):
-        delta = date.at - reader.now
-        if abs(delta) >= _COUNTED_IN_DAYS:
-            delta = on_clock(date.at, reader)[0].date() - on_clock(reader.now, reader)[0].date()
-        return _distance(delta, reader)
-    days = day_of(date, reader).date() - on_clock(reader.now, reader)[0].date()
-    return _distance(days, reader) if days else format_text(_TODAY, reader, _PLAIN)
+        delta = date.instant - locale.now
+        if abs(delta) >= _CALENDAR_DAYS_THRESHOLD:
+            delta = (
+                localize_datetime(date.instant, locale)[0].date()
+                - localize_datetime(locale.now, locale)[0].date()
+            )
+        return _format_delta(delta, locale)
+    days = localize_day(date, locale).date() - localize_datetime(locale.now, locale)[0].date()
+    return _format_delta(days, locale) if days else format_text(_TODAY, locale, _PLAIN)
 
 
-def day_of(date: DueDate | ShortDay, reader: UserLocale) -> datetime:
+def localize_day(date: DueDate | ShortDay, locale: UserLocale) -> datetime:
     """Convert a date argument to its own time zone, or to the recipient's if it has none."""
-    return on_clock(date.at, replace(reader, zone=date.zone) if date.zone else reader)[0]
+    return localize_datetime(
+        date.instant, replace(locale, timezone=date.timezone) if date.timezone else locale
+    )[0]
 
 
-def _deadline(at: datetime, reader: UserLocale, markup: Markup) -> str:
+def _render_deadline(instant: datetime, locale: UserLocale, markup: Markup) -> str:
     """Render an instant in local time, followed by UTC unless it is already shown in UTC."""
-    rendered = markup.moment(at, reader)
-    if on_clock(at, reader)[1] == "UTC" and "UTC" in rendered:
+    rendered = markup.render_datetime(instant, locale)
+    if localize_datetime(instant, locale)[1] == "UTC" and "UTC" in rendered:
         return rendered
-    return rendered + markup.words(f" ({at.astimezone(UTC):%Y-%m-%d %H:%M} UTC)", reader)
+    return rendered + markup.render_literal(f" ({instant.astimezone(UTC):%Y-%m-%d %H:%M} UTC)", locale)
 
 
-def on_clock(at: datetime, reader: UserLocale) -> tuple[datetime, str]:
+def localize_datetime(instant: datetime, locale: UserLocale) -> tuple[datetime, str]:
     """Return an instant in the recipient's time zone, with that zone's name. An unknown zone gives UTC.
 
     Raises:
         ValueError: The datetime is naive.
     """
-    if at.tzinfo is None:
-        raise ValueError(f"a moment without a zone: {at}")
+    if instant.tzinfo is None:
+        raise ValueError(f"a moment without a zone: {instant}")
     try:
-        local = at.astimezone(get_timezone(reader.zone))
+        local = instant.astimezone(get_timezone(locale.timezone))
     except (KeyError, ValueError):
         # Time zones are occasionally renamed or removed. The instant is still correct in UTC.
-        log.warning("there is no zone %r", reader.zone, extra={"action": "unknown_zone"})
-        return at.astimezone(UTC), "UTC"
-    return local, f"UTC{reader.zone}" if reader.zone[:1] in ("+", "-") else reader.zone
+        log.warning("there is no zone %r", locale.timezone, extra={"action": "unknown_zone"})
+        return instant.astimezone(UTC), "UTC"
+    return local, f"UTC{locale.timezone}" if locale.timezone[:1] in ("+", "-") else locale.timezone
 
 
-def _distance(delta: timedelta, reader: UserLocale) -> str:
+def _format_delta(delta: timedelta, locale: UserLocale) -> str:
     if abs(delta) < timedelta(seconds=1):
-        return catalog.translate(_NOW.source, reader.language)
-    return catalog.distance(delta, reader.language)
+        return catalog.translate_text(_NOW.source, locale.language)
+    return catalog.format_relative_time(delta, locale.language)
 
 
-_COUNTED_IN_DAYS = timedelta(days=3)
+_CALENDAR_DAYS_THRESHOLD = timedelta(days=3)
 """The distance from which calendar days are counted: Tuesday morning to the next Tuesday evening is 7 days, not 8."""
 _NOW = Text("now")
 _TODAY = Text("today")
@@ -418,20 +436,20 @@ _TODAY = Text("today")
 # User input
 
 
-def sanitize(typed: str) -> str:
+def sanitize_text(text: str) -> str:
     """Replace or remove control characters, badge brackets and bidirectional overrides in user input.
 
     Tabs, line breaks, joiners and single-character direction marks are kept.
     """
-    if not _DISTURBING.search(typed):
-        return typed
-    return _DISTURBING.sub(_harmless, typed.replace("\r\n", "\n"))
+    if not _UNSAFE_CHARACTER.search(text):
+        return text
+    return _UNSAFE_CHARACTER.sub(_replace_unsafe, text.replace("\r\n", "\n"))
 
 
-def _harmless(match: re.Match[str]) -> str:
+def _replace_unsafe(match: re.Match[str]) -> str:
     character = match[0]
-    if character in _AS_TYPED:
-        return _AS_TYPED[character]
+    if character in _BRACKET_REPLACEMENTS:
+        return _BRACKET_REPLACEMENTS[character]
     if character in _NEW_LINES:
         return "\n"
     code = ord(character)
@@ -439,22 +457,24 @@ def _harmless(match: re.Match[str]) -> str:
         return chr(0x2400 + code)
     if code == 0x7F:
         return "\u2421"
-    return "" if 0x202A <= code <= 0x206F else _UNKNOWN
+    return "" if 0x202A <= code <= 0x206F else _REPLACEMENT_CHARACTER
 
 
-def _isolated(raw: str, written: str, reader: UserLocale) -> str:
+def _isolate_direction(raw: str, rendered: str, locale: UserLocale) -> str:
     """Wrap rendered text in Unicode isolates if `raw` has letters of the opposite writing direction.
 
     An isolate ends at a line break, so each line is wrapped separately.
     """
-    if reader.language == catalog.SOURCE_LANGUAGE and raw.isascii():
-        return written
-    if not _runs_against(raw, catalog.get_text_direction(catalog.negotiate_language(reader.language))):
-        return written
-    return "\n".join(f"{_ISOLATE}{line}{_END_OF_ISOLATE}" if line else "" for line in written.split("\n"))
+    if locale.language == catalog.SOURCE_LANGUAGE and raw.isascii():
+        return rendered
+    if not _has_opposite_direction(
+        raw, catalog.get_text_direction(catalog.negotiate_language(locale.language))
+    ):
+        return rendered
+    return "\n".join(f"{_ISOLATE}{line}{_END_OF_ISOLATE}" if line else "" for line in rendered.split("\n"))
 
 
-def _runs_against(text: str, direction: str) -> bool:
+def _has_opposite_direction(text: str, direction: str) -> bool:
     if direction == "rtl":
         return any(unicodedata.bidirectional(character) == "L" for character in text)
     return not text.isascii() and any(
@@ -465,47 +485,55 @@ def _runs_against(text: str, direction: str) -> bool:
 # Translations
 
 
-def placeholders(source: str) -> frozenset[str]:
+def extract_placeholders(source: str) -> frozenset[str]:
     """Return the names of the placeholders in a template."""
     return frozenset(_PLACEHOLDER.findall(source))
 
 
-def same_placeholders(translation: str, *sources: str) -> bool:
+def has_same_placeholders(translation: str, *sources: str) -> bool:
     """Return whether a translation uses exactly the placeholders of its source.
 
     A plural form may omit the number ("one ballot"), and any placeholder that only one of the two sources has.
     """
-    named = [placeholders(source) for source in sources]
+    named = [extract_placeholders(source) for source in sources]
     free = {"n"} if len(sources) > 1 else set()
     return (
-        frozenset.intersection(*named) - free <= placeholders(translation) <= frozenset.union(*named) | free
+        frozenset.intersection(*named) - free
+        <= extract_placeholders(translation)
+        <= frozenset.union(*named) | free
     )
 
 
-def _template(words: LazyText, language: str) -> str:
-    match words:
+def _get_template(message: LazyText, language: str) -> str:
+    match message:
         case Text():
-            return _checked(catalog.translate(words.source, language, words.context), language, words.source)
+            return _check_translation(
+                catalog.translate_text(message.source, language, message.context), language, message.source
+            )
         case Plural():
-            translation = catalog.translate_plural(words.one, words.many, words.n, language)
-            return _checked(
-                translation, language, words.one if words.n == 1 else words.many, words.one, words.many
+            translation = catalog.translate_plural(message.singular, message.plural, message.n, language)
+            return _check_translation(
+                translation,
+                language,
+                message.singular if message.n == 1 else message.plural,
+                message.singular,
+                message.plural,
             )
         case _:
-            assert_never(words)
+            assert_never(message)
 
 
 @lru_cache(maxsize=4096)
-def _checked(translation: str, language: str, source: str, *sources: str) -> str:
+def _check_translation(translation: str, language: str, source: str, *sources: str) -> str:
     """Return the translation, or log an error and return the source if their placeholders differ."""
-    if same_placeholders(translation, *(sources or (source,))):
+    if has_same_placeholders(translation, *(sources or (source,))):
         return translation
     log.error("wrong placeholders in %s: %r", language, translation, extra={"action": "bad_translation"})
     return source
 
 
 @lru_cache(maxsize=4096)
-def _pieces(template: str) -> tuple[str, tuple[tuple[str, str], ...]]:
+def _split_template(template: str) -> tuple[str, tuple[tuple[str, str], ...]]:
     """Split a template into its leading text and pairs of a placeholder name and the text after it."""
     before, *rest = _PLACEHOLDER.split(template)
     return before, tuple(zip(rest[::2], rest[1::2], strict=True))

@@ -16,54 +16,62 @@ from icalendar import Calendar, Event, vText
 from bot.i18n import LazyText, Text, join_and
 from bot.models.calendar_event import CalendarEvent
 from bot.models.interactions import UserLocale
-from bot.rendering.formatter import PlainMarkup, format_text, sanitize
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
 
-_PRODUCT: Final = "-//Convenor//Working groups//EN"
-_DOMAIN: Final = "convenor"
+_PRODUCT_ID: Final = "-//Convenor//Working groups//EN"
+_UID_DOMAIN: Final = "convenor"
 """The part of a UID after the @. The part before it is already globally unique."""
 _PLAIN = PlainMarkup()
 
 
-def render_calendar(events: Iterable[CalendarEvent], name: str, reader: UserLocale) -> bytes:
+def render_calendar(events: Iterable[CalendarEvent], name: str, locale: UserLocale) -> bytes:
     """Render events as an iCalendar file called `name`, in the recipient's language."""
     calendar = Calendar()
-    calendar.add("prodid", _PRODUCT)
+    calendar.add("prodid", _PRODUCT_ID)
     calendar.add("version", "2.0")
-    display_name = vText(" ".join(sanitize(name).split()))
+    display_name = vText(" ".join(sanitize_text(name).split()))
     calendar.add("name", display_name)
     calendar.add("x-wr-calname", display_name)
-    calendar.add("x-wr-timezone", reader.zone)
-    for event in sorted(events, key=lambda event: (event.starts, event.uid)):
-        calendar.add_component(_entry(event, reader))
+    calendar.add("x-wr-timezone", locale.timezone)
+    for event in sorted(events, key=lambda event: (event.starts_at, event.uid)):
+        calendar.add_component(_make_component(event, locale))
     content: bytes = calendar.to_ical()
     return content
 
 
-def _entry(event: CalendarEvent, reader: UserLocale) -> Event:
+def _make_component(event: CalendarEvent, locale: UserLocale) -> Event:
     component = Event()
-    component.add("uid", f"{event.uid}@{_DOMAIN}")
+    component.add("uid", f"{event.uid}@{_UID_DOMAIN}")
     component.add("sequence", event.sequence)
-    component.add("dtstamp", event.changed.astimezone(UTC))
-    component.add("last-modified", event.changed.astimezone(UTC))
-    component.add("dtstart", event.starts.astimezone(UTC))
-    if event.ends is not None:
-        component.add("dtend", event.ends.astimezone(UTC))
-    component.add("summary", _plain(event.title, reader))
-    lines = [_plain(message, reader) for message in (event.about, _whom(event)) if message is not None]
+    component.add("dtstamp", event.updated_at.astimezone(UTC))
+    component.add("last-modified", event.updated_at.astimezone(UTC))
+    component.add("dtstart", event.starts_at.astimezone(UTC))
+    if event.ends_at is not None:
+        component.add("dtend", event.ends_at.astimezone(UTC))
+    component.add("summary", _format_plain(event.title, locale))
+    lines = [
+        _format_plain(message, locale)
+        for message in (event.description, _describe_people(event))
+        if message is not None
+    ]
     if lines:
         component.add("description", "\n".join(lines))
-    component.add("status", "CANCELLED" if event.cancelled else "CONFIRMED")
+    component.add("status", "CANCELLED" if event.is_canceled else "CONFIRMED")
     # Meetings block time in a calendar, but deadlines and rotation turns do not.
-    component.add("transp", "OPAQUE" if event.busy else "TRANSPARENT")
-    if event.place:
-        component.add("location", vText(sanitize(event.place)))
+    component.add("transp", "OPAQUE" if event.is_busy else "TRANSPARENT")
+    if event.location:
+        component.add("location", vText(sanitize_text(event.location)))
     return component
 
 
-def _whom(event: CalendarEvent) -> LazyText | None:
+def _describe_people(event: CalendarEvent) -> LazyText | None:
     """Name the people concerned in a sentence. ATTENDEE would need addresses, and sends invitations."""
-    return Text("It concerns {people}.", people=join_and(*event.people)) if event.people else None
+    return (
+        Text("It concerns {people}.", people=join_and(*event.attendee_names))
+        if event.attendee_names
+        else None
+    )
 
 
-def _plain(words: LazyText, reader: UserLocale) -> str:
-    return format_text(words, reader, _PLAIN)
+def _format_plain(message: LazyText, locale: UserLocale) -> str:
+    return format_text(message, locale, _PLAIN)

@@ -6,102 +6,115 @@ import re
 from collections.abc import Iterable, Sequence
 from functools import reduce
 
-from bot.i18n import Bold, LazyText, Plural, Quoted, Text, TextArg, TimezoneCity, join_and, our_text, verbatim
+from bot.i18n import (
+    Bold,
+    LazyText,
+    Plural,
+    Quoted,
+    Text,
+    TextArg,
+    TimezoneCity,
+    dynamic_text,
+    join_and,
+    verbatim_text,
+)
 from bot.i18n.translated import combine_translations
 from bot.models.charters import Charter
 from bot.rendering.role_labels import capitalize_first
-from bot.rendering.text_width import FIRST_WIDE
+from bot.rendering.text_width import FIRST_WIDE_CHARACTER
 
 
-def activity(polls: int, actions: int, requests: int) -> LazyText:
+def format_open_counts(polls: int, action_items: int, requests: int) -> LazyText:
     """Summarise a group's open polls, action items and liaison requests, omitting counts of zero."""
     poll_text = Plural("{n} poll", "{n} polls", n=polls)
-    action_item_text = Plural("{n} action", "{n} actions", n=actions)
+    action_item_text = Plural("{n} action", "{n} actions", n=action_items)
     request_text = Plural("{n} request", "{n} requests", n=requests)
-    counted = (poll_text, polls), (action_item_text, actions), (request_text, requests)
+    counted = (poll_text, polls), (action_item_text, action_items), (request_text, requests)
     parts = [part for part, number in counted if number]
     if not parts:
         return Text("Nothing is open.")
     return Text("Open: {what}.", what=join_and(*parts))
 
 
-def and_who_facilitates(before: LazyText, names: Sequence[str]) -> LazyText:
+def append_facilitators(sentence: LazyText, names: Sequence[str]) -> LazyText:
     """Append "Ben facilitates." to a sentence, unless there are no facilitators."""
     if not names:
-        return before
+        return sentence
     facilitators = Plural("{names} facilitates.", "{names} facilitate.", n=len(names), names=join_and(*names))
-    return Text("{how} {who}", how=before, who=facilitators)
+    return Text("{how} {who}", how=sentence, who=facilitators)
 
 
-def rules_name(charter: Charter) -> Text:
+def format_charter_title(charter: Charter) -> Text:
     """Return the title of a charter as a translatable message."""
-    return our_text(charter.title)
+    return dynamic_text(charter.title)
 
 
-def appeal_body(name: str) -> LazyText:
+def format_appeal_body(name: str) -> LazyText:
     """Name the body that decides an appeal, capitalised. The default is "A neutral facilitator"."""
-    return verbatim(capitalize_first(name)) if name else Text("A neutral facilitator")
+    return verbatim_text(capitalize_first(name)) if name else Text("A neutral facilitator")
 
 
-def supporters(count: int, needs: int) -> LazyText:
+def format_supporter_count(count: int, required: int) -> LazyText:
     """Say how many of the required supporters an appeal has."""
-    return Text("{count} of {needs} supporters.", count=count, needs=needs)
+    return Text("{count} of {needs} supporters.", count=count, needs=required)
 
 
-def with_group_name(elsewhere: str, need: LazyText) -> LazyText:
+def with_group_name(group_name: str, message: LazyText) -> LazyText:
     """Prefix an inbox item with the name of its group. An empty name leaves the item unchanged."""
-    if not elsewhere:
-        return need
-    first, *rest = split_lines(need)
-    return join_lines(Text("{group}: {need}", group=elsewhere, need=first), *rest)
+    if not group_name:
+        return message
+    first, *rest = split_lines(message)
+    return join_lines(Text("{group}: {need}", group=group_name, need=first), *rest)
 
 
 def name_or_erased(name: str) -> LazyText:
     """Return a name as a message, or a placeholder if it has been erased."""
-    return verbatim(name) if name else Text("Somebody")
+    return verbatim_text(name) if name else Text("Somebody")
 
 
-def text_or_erased(typed: str, *, alone: bool = False) -> LazyText:
+def text_or_erased(text: str, *, standalone: bool = False) -> LazyText:
     """Return user text as a message, or a placeholder if it has been erased.
 
     Text with several lines is marked as quoted, unless it is `standalone` in a block such as `Quote`.
     """
-    if not typed:
+    if not text:
         return Text("(the text was erased)")
-    return Text("{typed}", typed=Quoted(typed)) if "\n" in typed and not alone else verbatim(typed)
+    return Text("{typed}", typed=Quoted(text)) if "\n" in text and not standalone else verbatim_text(text)
 
 
-def with_badge(text: TextArg, mark: LazyText) -> Text:
+def with_badge(text: TextArg, badge: LazyText) -> Text:
     """Append a badge to user text: "Harbour Co-op ⟦not confirmed⟧". Users cannot type these brackets."""
-    return Text("{text} ⟦{mark}⟧", text=text, mark=mark)
+    return Text("{text} ⟦{mark}⟧", text=text, mark=badge)
 
 
-def disable_links(typed: str) -> str:
+def disable_links(text: str) -> str:
     """Insert an invisible character into each URL, so that browsers, chats and email do not link it."""
-    return re.sub(r"(?i):(?=//)|\bwww(?=\.)", "\\g<0>\u2060", typed)
+    return re.sub(r"(?i):(?=//)|\bwww(?=\.)", "\\g<0>\u2060", text)
 
 
-def end_sentence(typed: str) -> str:
+def end_sentence(text: str) -> str:
     """Add a full stop to user text and its translations if they end in a letter or digit."""
     return (
-        _ended(typed) if type(typed) is str else combine_translations(lambda texts: _ended(*texts), (typed,))
+        _add_full_stop(text)
+        if type(text) is str
+        else combine_translations(lambda texts: _add_full_stop(*texts), (text,))
     )
 
 
-def _ended(typed: str) -> str:
-    if not typed[-1:].isalnum():
-        return typed
-    return f"{typed}。" if typed[-1] > FIRST_WIDE else f"{typed}."
+def _add_full_stop(text: str) -> str:
+    if not text[-1:].isalnum():
+        return text
+    return f"{text}。" if text[-1] > FIRST_WIDE_CHARACTER else f"{text}."
 
 
-def saved(typed: str) -> Text:
+def format_saved_notice(text: str) -> Text:
     """Confirm that a text was saved, quoting it."""
-    return Text("Saved: “{reason}”", reason=typed)
+    return Text("Saved: “{reason}”", reason=text)
 
 
-def on_the_clock(hint: LazyText | None, zone: str) -> LazyText:
+def with_timezone_hint(hint: LazyText | None, timezone: str) -> LazyText:
     """Extend the hint of a date field on a web page with the time zone that applies."""
-    note = Text("On the clock of {place}.", place=TimezoneCity(zone))
+    note = Text("On the clock of {place}.", place=TimezoneCity(timezone))
     return Text("{first} {second}", first=hint, second=note) if hint else note
 
 
@@ -112,15 +125,15 @@ def join_lines(first: LazyText, *more: LazyText) -> LazyText:
     return first
 
 
-def list_with_overflow(items: Sequence[TextArg], most: int) -> TextArg:
+def list_with_overflow(items: Sequence[TextArg], limit: int) -> TextArg:
     """Join the first `limit` items and count the rest: "Ana, Ben and 3 more"."""
-    more = [Plural("{n} more", "{n} more", n=len(items) - most)] if len(items) > most else []
-    return join_and(*items[:most], *more)
+    more = [Plural("{n} more", "{n} more", n=len(items) - limit)] if len(items) > limit else []
+    return join_and(*items[:limit], *more)
 
 
-def and_more(number: int) -> LazyText:
+def format_overflow_count(count: int) -> LazyText:
     """Return the line "And 3 more." that follows a truncated list."""
-    return Plural("And {n} more.", "And {n} more.", n=number)
+    return Plural("And {n} more.", "And {n} more.", n=count)
 
 
 def split_lines(text: LazyText) -> list[LazyText]:
@@ -134,34 +147,34 @@ def split_lines(text: LazyText) -> list[LazyText]:
     return [text, *last]
 
 
-def what_waits(number: int) -> LazyText:
+def format_inbox_title(count: int) -> LazyText:
     """Return the title of an inbox with `count` pending items."""
-    if not number:
+    if not count:
         return Text("Nothing waits for you")
-    return Plural("{n} thing waits for you", "{n} things wait for you", n=number)
+    return Plural("{n} thing waits for you", "{n} things wait for you", n=count)
 
 
-def with_label(word: LazyText, text: TextArg) -> Text:
+def with_label(label: LazyText, text: TextArg) -> Text:
     """Prefix text with a bold label: "**Review this decision:** Send the draft?"."""
-    return Text("{word} {text}", word=Bold(word), text=text)
+    return Text("{word} {text}", word=Bold(label), text=text)
 
 
-def format_participation_policy(typed: str) -> Text:
+def format_participation_policy(text: str) -> Text:
     """Format a group's participation policy, for display wherever someone is about to contribute."""
-    return Text("Terms for contributions: {terms}", terms=typed)
+    return Text("Terms for contributions: {terms}", terms=text)
 
 
-def comments_received(n: int) -> LazyText:
+def format_comment_count(count: int) -> LazyText:
     """Say how many public comments were received."""
-    return Plural("{n} comment.", "{n} comments.", n=n) if n else Text("Nobody has commented.")
+    return Plural("{n} comment.", "{n} comments.", n=count) if count else Text("Nobody has commented.")
 
 
-def answers_given(answered: int, changing: int, waiting: int) -> LazyText:
+def format_response_counts(answered: int, changes: int, pending: int) -> LazyText:
     """Say how many public comments have a response, led to a change, and are still pending."""
     text = Text("Answered: {n}.", n=answered)
-    if changing:
-        text = Text("{word} {text}", word=text, text=Text("Led to a change: {n}.", n=changing))
-    return Text("{word} {text}", word=text, text=Text("Still waiting: {n}.", n=waiting)) if waiting else text
+    if changes:
+        text = Text("{word} {text}", word=text, text=Text("Led to a change: {n}.", n=changes))
+    return Text("{word} {text}", word=text, text=Text("Still waiting: {n}.", n=pending)) if pending else text
 
 
 def join_commas(items: Iterable[TextArg]) -> LazyText:
@@ -171,11 +184,11 @@ def join_commas(items: Iterable[TextArg]) -> LazyText:
     return reduce(lambda before, item: Text("{before}, {item}", before=before, item=item), more, start)
 
 
-def with_late(counted: LazyText, late: int) -> Text:
+def with_overdue_count(summary: LazyText, overdue: int) -> Text:
     """End a summary of counts with a full stop, and add how many items are overdue, if any."""
-    text = Text("{text}.", text=counted)
+    text = Text("{text}.", text=summary)
     return (
-        Text("{word} {text}", word=text, text=Plural("{n} is late.", "{n} are late.", n=late))
-        if late
+        Text("{word} {text}", word=text, text=Plural("{n} is late.", "{n} are late.", n=overdue))
+        if overdue
         else text
     )

@@ -22,15 +22,15 @@ from bot.blocks import (
     Paragraph,
     Quote,
     Select,
+    StaticBlock,
     StatusLine,
     Table,
-    Written,
     to_chat_blocks,
 )
 from bot.errors import FieldError
 from bot.frozen import frozen
 from bot.i18n import Bold, Code, LazyText, Plural, Text, TextArg, TextList, join_and
-from bot.models.arguments import format_line, join_list, quote
+from bot.models.arguments import format_line, join_list, quote_argument
 from bot.models.interactions import (
     Form,
     FormField,
@@ -43,22 +43,22 @@ from bot.models.interactions import (
 )
 from bot.rendering.formatter import Markup, PlainMarkup, format_text, translate_parameters
 from bot.rendering.text_width import (
-    FIRM_BLANK,
-    FIRST_WIDE,
-    GAP,
-    ROOM,
+    COLUMN_GAP,
+    CONTENT_WIDTH,
+    FIRST_WIDE_CHARACTER,
+    NO_BREAK_SPACE,
     display_width,
-    filled,
-    padded,
-    shared,
+    fill_lines,
+    fit_column_widths,
+    pad_to_width,
     wrap_lines,
 )
 
-_BLANKS = re.compile(r"[ \t\n]+")
-_PLAIN = PlainMarkup(distances=True)
+_WHITESPACE = re.compile(r"[ \t\n]+")
+_PLAIN = PlainMarkup(show_relative=True)
 
 
-class _OneLine:
+class _SingleLineMarkup:
     """A markup wrapper that collapses line breaks in user text and keeps commands from being wrapped."""
 
     def __init__(self, markup: Markup) -> None:
@@ -67,39 +67,41 @@ class _OneLine:
     def __getattr__(self, name: str) -> Any:
         return getattr(self._markup, name)
 
-    def typed(self, text: str) -> str:
-        return self._markup.typed(_BLANKS.sub(" ", text).strip(" "))
+    def render_user_text(self, text: str) -> str:
+        return self._markup.render_user_text(_WHITESPACE.sub(" ", text).strip(" "))
 
-    def code(self, text: str, reader: UserLocale) -> str:
-        return self._markup.code(_BLANKS.sub(lambda match: FIRM_BLANK * len(match[0]), text), reader)
+    def render_code(self, text: str, locale: UserLocale) -> str:
+        return self._markup.render_code(
+            _WHITESPACE.sub(lambda match: NO_BREAK_SPACE * len(match[0]), text), locale
+        )
 
 
 @frozen
-class _Page:
+class _Formatter:
     """A recipient's locale, with the markups for multi-line and single-line output."""
 
-    reader: UserLocale
+    locale: UserLocale
     markup: Markup
-    on_one_line: Markup
+    single_line_markup: Markup
 
-    def whole(self, words: LazyText) -> str:
-        return format_text(words, self.reader, self.markup)
+    def format(self, message: LazyText) -> str:
+        return format_text(message, self.locale, self.markup)
 
-    def line(self, words: LazyText) -> str:
+    def format_line(self, message: LazyText) -> str:
         """Format a message on one line, with non-breaking spaces in commands."""
-        return format_text(words, self.reader, self.on_one_line)
+        return format_text(message, self.locale, self.single_line_markup)
 
 
-def _page(reader: UserLocale, markup: Markup) -> _Page:
-    return _Page(reader, markup, cast(Markup, _OneLine(markup)))
+def _make_formatter(locale: UserLocale, markup: Markup) -> _Formatter:
+    return _Formatter(locale, markup, cast(Markup, _SingleLineMarkup(markup)))
 
 
 def render_plain_text(
     blocks: Iterable[Block],
-    reader: UserLocale,
+    locale: UserLocale,
     *,
     buttons: bool = True,
-    number_from: int = 1,
+    first_number: int = 1,
     markup: Markup = _PLAIN,
 ) -> str:
     """Render blocks as plain text.
@@ -107,7 +109,7 @@ def render_plain_text(
     Buttons and select options are numbered from `first_number`, in the order of `list_buttons`. Pass
     `buttons=False` to omit them where they cannot be clicked.
     """
-    formatter = _page(reader, markup)
+    formatter = _make_formatter(locale, markup)
     lines: list[str] = []
     chat_blocks = to_chat_blocks(blocks)
     for block in chat_blocks:
@@ -115,25 +117,25 @@ def render_plain_text(
             block_buttons = list_buttons((block,)) if buttons else ()
             if not block_buttons:
                 continue
-            if isinstance(block, Select) and block_buttons != (block.asking,):
-                lines.append(formatter.line(Text("{label}:", label=block.label)))
-            lines.append(_buttons(block_buttons, number_from, formatter))
-            number_from += len(block_buttons)
+            if isinstance(block, Select) and block_buttons != (block.form_button,):
+                lines.append(formatter.format_line(Text("{label}:", label=block.label)))
+            lines.append(_render_buttons(block_buttons, first_number, formatter))
+            first_number += len(block_buttons)
             continue
         if isinstance(block, Heading) and lines and lines[-1]:
             lines.append("")
-        lines.append(_block(block, formatter))
+        lines.append(_render_block(block, formatter))
     # The short id comes first because users need to type it.
-    ids = (block.id for block in chat_blocks if isinstance(block, Footnote) and block.id)
-    return "  ".join((*ids, "\n".join(lines))).replace(FIRM_BLANK, " ")
+    ids = (block.short_id for block in chat_blocks if isinstance(block, Footnote) and block.short_id)
+    return "  ".join((*ids, "\n".join(lines))).replace(NO_BREAK_SPACE, " ")
 
 
-def render_notification(view: MessageContent, markup: Markup) -> str:
+def render_notification(content: MessageContent, markup: Markup) -> str:
     """Render the one-line text of a push notification: the message's own, or else its first block."""
-    if view.push is not None:
-        text = format_text(view.push, view.reader, markup)
+    if content.notification_text is not None:
+        text = format_text(content.notification_text, content.locale, markup)
     else:
-        text = render_plain_text(view.blocks[:1], view.reader, buttons=False, markup=markup)
+        text = render_plain_text(content.blocks[:1], content.locale, buttons=False, markup=markup)
     return " ".join(text.split())
 
 
@@ -145,78 +147,90 @@ def list_buttons(blocks: Iterable[Block]) -> tuple[Button, ...]:
     buttons: list[Button] = []
     for block in to_chat_blocks(blocks):
         if isinstance(block, ButtonRow):
-            buttons += (button for button in block.buttons if button.to is None)
+            buttons += (button for button in block.buttons if button.link_target is None)
         elif isinstance(block, Select):
-            buttons += (block.asking,) if block.most > 1 else map(block.picking, block.options)
+            buttons += (
+                (block.form_button,)
+                if block.max_selected > 1
+                else map(block.make_option_button, block.options)
+            )
     return tuple(buttons)
 
 
 def render_plain_reply(
-    reply: Reply, reader: UserLocale, *, buttons: bool = True, number_from: int = 1, markup: Markup = _PLAIN
+    reply: Reply, locale: UserLocale, *, buttons: bool = True, first_number: int = 1, markup: Markup = _PLAIN
 ) -> str:
     """Render a reply as plain text, followed by any field errors that its blocks do not include."""
-    formatter = _page(reader, markup)
+    formatter = _make_formatter(locale, markup)
     sentences = [block.text for block in reply.blocks if isinstance(block, Heading | Paragraph)]
     unmentioned = [
-        error for error in reply.faults if not any(_tells(message, error.text) for message in sentences)
+        error
+        for error in reply.field_errors
+        if not any(_contains_message(message, error.text) for message in sentences)
     ]
-    body = render_plain_text(reply.blocks, reader, buttons=buttons, number_from=number_from, markup=markup)
-    return "\n\n".join(part for part in (body, _faults(unmentioned, formatter)) if part)
+    body = render_plain_text(reply.blocks, locale, buttons=buttons, first_number=first_number, markup=markup)
+    return "\n\n".join(part for part in (body, _render_errors(unmentioned, formatter)) if part)
 
 
-def plain_form(form: Form, reader: UserLocale, *, markup: Markup = _PLAIN) -> str:
+def render_plain_form(form: Form, locale: UserLocale, *, markup: Markup = _PLAIN) -> str:
     """Render a form for a text-only client: the fields to fill in, and the equivalent command line."""
-    formatter = _page(reader, markup)
+    formatter = _make_formatter(locale, markup)
     invalid_params = {
-        param for field in form.fields if field.fault is not None for param in list_field_params(field.name)
+        param for field in form.fields if field.error is not None for param in list_field_params(field.name)
     }
-    unanswered = [field for field in form.fields if field.fault is not None or not field.value]
+    unanswered = [field for field in form.fields if field.error is not None or not field.value]
     # Fields with a value appear in the command line, so they are listed only if nothing is missing.
-    is_incomplete = any(field.required or field.fault is not None for field in unanswered)
+    is_incomplete = any(field.required or field.error is not None for field in unanswered)
     shown = unanswered if is_incomplete else form.fields
-    required = [field for field in shown if field.required or field.fault is not None]
+    required = [field for field in shown if field.required or field.error is not None]
     parts = [
-        formatter.whole(form.question or form.title),
-        _faults([error for error in form.faults if error.field not in invalid_params], formatter),
-        _fields(Text("Please give:"), required, formatter),
-        _fields(Text("You may add:"), [field for field in shown if field not in required], formatter),
-        formatter.whole(Text("Type this, with your own words instead of the dots:"))
+        formatter.format(form.subtitle or form.title),
+        _render_errors(
+            [error for error in form.field_errors if error.field not in invalid_params], formatter
+        ),
+        _render_fields(Text("Please give:"), required, formatter),
+        _render_fields(Text("You may add:"), [field for field in shown if field not in required], formatter),
+        formatter.format(Text("Type this, with your own words instead of the dots:"))
         + "\n"
-        + translate_parameters(_to_type(form), reader.language),
+        + translate_parameters(_format_command_line(form), locale.language),
     ]
-    return "\n\n".join(part for part in parts if part).replace(FIRM_BLANK, " ")
+    return "\n\n".join(part for part in parts if part).replace(NO_BREAK_SPACE, " ")
 
 
 # Blocks
 
 
-def _block(block: Written, page: _Page) -> str:
+def _render_block(block: StaticBlock, formatter: _Formatter) -> str:
     match block:
         case Heading():
-            return page.line(block.text)
+            return formatter.format_line(block.text)
         case Paragraph():
-            return page.whole(block.text)
+            return formatter.format(block.text)
         case Footnote():
-            return page.line(block.text)
+            return formatter.format_line(block.text)
         case StatusLine():
-            return page.whole(block.marked)
+            return formatter.format(block.line_with_symbol)
         case FieldList():
-            return "\n".join(rows(block, page.line))
+            return "\n".join(render_rows(block, formatter.format_line))
         case Breakdown():
-            return _breakdown(block, page)
+            return _render_breakdown(block, formatter)
         case Table():
-            return _table(block, page)
-        case Quote(copied=True):
-            return page.whole(block.text)
+            return _render_table(block, formatter)
+        case Quote(is_copyable=True):
+            return formatter.format(block.text)
         case Quote():
-            return "\n".join(f"{GAP}{line}".rstrip() for line in page.whole(quoted(block)).split("\n"))
+            return "\n".join(
+                f"{COLUMN_GAP}{line}".rstrip() for line in formatter.format(format_quote(block)).split("\n")
+            )
         case Divider():
             return ""
         case _:
             assert_never(block)
 
 
-def rows(block: FieldList | Breakdown | Table, line: Callable[[LazyText], str]) -> Iterator[str]:
+def render_rows(
+    block: FieldList | Breakdown | Table, render_line: Callable[[LazyText], str]
+) -> Iterator[str]:
     """Render tabular data as one line per row, for chats, where columns would not align on a phone.
 
     `render_line` renders a message on a single line.
@@ -224,85 +238,99 @@ def rows(block: FieldList | Breakdown | Table, line: Callable[[LazyText], str]) 
     match block:
         case FieldList():
             for label, value in block.rows:
-                yield line(Text("{label} {value}", label=Bold(_with_colon(label)), value=value))
+                yield render_line(Text("{label} {value}", label=Bold(_with_colon(label)), value=value))
         case Breakdown():
             for label, numbers in block.rows:
-                counts = ", ".join(_counted(block.parts, numbers, line))
-                yield f"{line(_with_colon(label))} {counts}"
-        case Table() if len(block.head) == 2:
-            yield from rows(FieldList(tuple((label, value) for label, value in block.rows)), line)
+                counts = ", ".join(_format_counts(block.categories, numbers, render_line))
+                yield f"{render_line(_with_colon(label))} {counts}"
+        case Table() if len(block.header) == 2:
+            yield from render_rows(
+                FieldList(tuple((label, value) for label, value in block.rows)), render_line
+            )
         case Table():
-            block = without_empty_columns(block, line)
+            block = drop_empty_columns(block, render_line)
             for first, *others in block.rows:
-                cells = zip(block.head[1:], map(line, others), strict=True)
-                labelled = (f"{line(_with_colon(title))} {cell}" for title, cell in cells if cell)
-                yield ", ".join((line(Text("{cell}", cell=Bold(first))), *labelled))
+                cells = zip(block.header[1:], map(render_line, others), strict=True)
+                labelled = (f"{render_line(_with_colon(title))} {cell}" for title, cell in cells if cell)
+                yield ", ".join((render_line(Text("{cell}", cell=Bold(first))), *labelled))
         case _:
             assert_never(block)
 
 
-def without_empty_columns(table: Table, line: Callable[[LazyText], str]) -> Table:
+def drop_empty_columns(table: Table, render_line: Callable[[LazyText], str]) -> Table:
     """Remove the columns that are blank or only hold dashes, except the first, which labels the rows."""
     kept = [
         column
-        for column in range(len(table.head))
-        if not column or any(line(row[column]) not in ("", "–") for row in table.rows)
+        for column in range(len(table.header))
+        if not column or any(render_line(row[column]) not in ("", "–") for row in table.rows)
     ]
-    head, *body = (tuple(row[column] for column in kept) for row in (table.head, *table.rows))
+    head, *body = (tuple(row[column] for column in kept) for row in (table.header, *table.rows))
     return Table(head, tuple(body))
 
 
-def _counted(parts: Sequence[LazyText], numbers: Sequence[int], line: Callable[[LazyText], str]) -> list[str]:
+def _format_counts(
+    parts: Sequence[LazyText], numbers: Sequence[int], render_line: Callable[[LazyText], str]
+) -> list[str]:
     """Format each count with its label. Zeros are omitted unless all counts are zero."""
     if len(parts) == 1:
-        return [line(Text("{n}", n=numbers[0]))]
+        return [render_line(Text("{n}", n=numbers[0]))]
     return [
-        line(Text("{n} {part}", n=number, part=part))
+        render_line(Text("{n} {part}", n=number, part=part))
         for part, number in zip(parts, numbers, strict=True)
         if number or not any(numbers)
     ]
 
 
-def quoted(quote: Quote) -> LazyText:
+def format_quote(quote: Quote) -> LazyText:
     """Return the text of a quote, prefixed with its author in bold if it has one."""
-    if quote.by is None:
+    if quote.author is None:
         return quote.text
-    return Text("{who} {text}", who=Bold(_with_colon(quote.by)), text=quote.text)
+    return Text("{who} {text}", who=Bold(_with_colon(quote.author)), text=quote.text)
 
 
 def _with_colon(label: LazyText) -> Text:
     return Text("{label}:", label=label)
 
 
-def _buttons(buttons: Sequence[Button], number_from: int, page: _Page) -> str:
-    labels = [f"[{number}] {page.line(button.label)}" for number, button in enumerate(buttons, number_from)]
-    return "\n".join(filled(labels, ROOM, GAP))
+def _render_buttons(buttons: Sequence[Button], first_number: int, formatter: _Formatter) -> str:
+    labels = [
+        f"[{number}] {formatter.format_line(button.label)}"
+        for number, button in enumerate(buttons, first_number)
+    ]
+    return "\n".join(fill_lines(labels, CONTENT_WIDTH, COLUMN_GAP))
 
 
-def _table(table: Table, page: _Page) -> str:
-    cells = [[page.line(cell) for cell in row] for row in (table.head, *table.rows)]
-    widths = shared(cells)
-    head, *body = ["\n".join(_row(row, widths)) for row in cells]
-    return "\n".join((head, GAP.join("-" * width for width in widths), *body))
+def _render_table(table: Table, formatter: _Formatter) -> str:
+    cells = [[formatter.format_line(cell) for cell in row] for row in (table.header, *table.rows)]
+    widths = fit_column_widths(cells)
+    head, *body = ["\n".join(_render_row(row, widths)) for row in cells]
+    return "\n".join((head, COLUMN_GAP.join("-" * width for width in widths), *body))
 
 
-def _breakdown(block: Breakdown, page: _Page) -> str:
+def _render_breakdown(block: Breakdown, formatter: _Formatter) -> str:
     """Render counts in columns, with a header if there are several. Columns of zeros are omitted."""
-    parts = range(len(block.parts))
+    parts = range(len(block.categories))
     shown = [part for part in parts if any(numbers[part] for _, numbers in block.rows)] or parts
-    cells = [["", *(page.line(block.parts[part]) for part in shown)]] if len(parts) > 1 else []
+    cells = (
+        [["", *(formatter.format_line(block.categories[part]) for part in shown)]] if len(parts) > 1 else []
+    )
     for label, numbers in block.rows:
-        cells.append([page.line(label), *(page.line(Text("{n}", n=numbers[part])) for part in shown)])
-    widths = shared(cells) if cells else []
-    return "\n".join(line for row in cells for line in _row(row, widths))
+        cells.append(
+            [
+                formatter.format_line(label),
+                *(formatter.format_line(Text("{n}", n=numbers[part])) for part in shown),
+            ]
+        )
+    widths = fit_column_widths(cells) if cells else []
+    return "\n".join(line for row in cells for line in _render_row(row, widths))
 
 
-def _row(cells: Sequence[str], widths: Sequence[int]) -> list[str]:
+def _render_row(cells: Sequence[str], widths: Sequence[int]) -> list[str]:
     wrapped = [wrap_lines(cell, width) for cell, width in zip(cells, widths, strict=True)]
     lines = []
     for index in range(max(map(len, wrapped), default=0)):
         parts = [cell[index] if index < len(cell) else "" for cell in wrapped]
-        line = GAP.join(padded(part, width) for part, width in zip(parts, widths, strict=True))
+        line = COLUMN_GAP.join(pad_to_width(part, width) for part, width in zip(parts, widths, strict=True))
         lines.append(line.rstrip(" "))
     return lines
 
@@ -310,54 +338,54 @@ def _row(cells: Sequence[str], widths: Sequence[int]) -> list[str]:
 # Errors and forms
 
 
-def _faults(faults: Iterable[FieldError], page: _Page) -> str:
+def _render_errors(errors: Iterable[FieldError], formatter: _Formatter) -> str:
     return "\n".join(
-        page.whole(
+        formatter.format(
             Text("{name} {fault}", name=Code(f"{error.field}:"), fault=error.text)
             if error.field
             else error.text
         )
-        for error in faults
+        for error in errors
     )
 
 
-def _tells(words: LazyText, wanted: LazyText) -> bool:
+def _contains_message(message: LazyText, target: LazyText) -> bool:
     """Return whether `target` is the message itself or is nested in its arguments."""
-    return words == wanted or any(_holds(arg, wanted) for arg in words.args.values())
+    return message == target or any(_arg_contains_message(arg, target) for arg in message.args.values())
 
 
-def _holds(arg: TextArg, wanted: LazyText) -> bool:
+def _arg_contains_message(arg: TextArg, target: LazyText) -> bool:
     if isinstance(arg, TextList):
-        return any(_holds(item, wanted) for item in arg.items)
-    return isinstance(arg, Text | Plural) and _tells(arg, wanted)
+        return any(_arg_contains_message(item, target) for item in arg.items)
+    return isinstance(arg, Text | Plural) and _contains_message(arg, target)
 
 
-def _fields(title: Text, fields: Sequence[FormField], page: _Page) -> str:
+def _render_fields(title: Text, fields: Sequence[FormField], formatter: _Formatter) -> str:
     if not fields:
         return ""
     params = [list_field_params(field.name)[0] for field in fields]
-    names = [page.line(Text("{name}", name=Code(f"{param}:"))) for param in params]
+    names = [formatter.format_line(Text("{name}", name=Code(f"{param}:"))) for param in params]
     widest = max(map(display_width, names))
-    lines = [page.whole(title)]
+    lines = [formatter.format(title)]
     for name, param, field in zip(names, params, fields, strict=True):
-        margin = " " * (len(GAP) + widest + 1)
+        margin = " " * (len(COLUMN_GAP) + widest + 1)
         label = None if field.label == Text("{name}", name=Code(param)) else field.label
-        question = "" if label is None else page.line(label)
+        question = "" if label is None else formatter.format_line(label)
         if field.hint is not None:
-            stop, space = ("。", "") if question[-1:] > FIRST_WIDE else (".", " ")
-            question += (stop if question[-1:].isalnum() else "") + space + page.line(field.hint)
-        lines.append(f"{GAP}{padded(name, widest)} {question.lstrip()}".rstrip())
+            stop, space = ("。", "") if question[-1:] > FIRST_WIDE_CHARACTER else (".", " ")
+            question += (stop if question[-1:].isalnum() else "") + space + formatter.format_line(field.hint)
+        lines.append(f"{COLUMN_GAP}{pad_to_width(name, widest)} {question.lstrip()}".rstrip())
         if field.choices:
-            choices = join_and(*(_choice(choice, page) for choice in field.choices))
-            lines.append(margin + page.line(Text("Possible: {choices}", choices=choices)))
-        if field.fault is not None:
-            lines.append(margin + page.line(field.fault))
+            choices = join_and(*(_format_choice(choice, formatter) for choice in field.choices))
+            lines.append(margin + formatter.format_line(Text("Possible: {choices}", choices=choices)))
+        if field.error is not None:
+            lines.append(margin + formatter.format_line(field.error))
     return "\n".join(lines)
 
 
-def _choice(choice: Suggestion, page: _Page) -> TextArg:
-    value = Code(quote(choice.value))
-    label = page.whole(choice.label)
+def _format_choice(choice: Suggestion, formatter: _Formatter) -> TextArg:
+    value = Code(quote_argument(choice.value))
+    label = formatter.format(choice.label)
     # A label that begins with the value is enough on its own: "P-1 Tea? (open)" for P-1.
     if label == choice.value:
         return value
@@ -368,13 +396,13 @@ def _choice(choice: Suggestion, page: _Page) -> TextArg:
     )
 
 
-def _to_type(form: Form) -> str:
+def _format_command_line(form: Form) -> str:
     """Format the command that is equivalent to a form, with an ellipsis for each missing value."""
-    arguments = dict(form.kept)
+    arguments = dict(form.draft_values)
     needed = {
         list_field_params(field.name)[0]
         for field in form.fields
-        if field.required or field.fault is not None or len(form.fields) == 1
+        if field.required or field.error is not None or len(form.fields) == 1
     }
     for name, value in fields_to_arguments({field.name: field.value for field in form.fields}).items():
         if value or name in needed:

@@ -6,28 +6,21 @@ not stored.
 """
 
 from __future__ import annotations
+
 import json
-from collections.abc import Callable
-from collections.abc import Iterable
-from collections.abc import Mapping
-from datetime import datetime
-from datetime import timedelta
+from collections.abc import Callable, Iterable, Mapping
+from datetime import datetime, timedelta
 from fractions import Fraction
 from functools import lru_cache
 from operator import attrgetter
 from types import MappingProxyType
-from typing import Any
-from typing import Final
-from bot import blocks
-from bot import i18n
-from bot.addresses import AccountRef
-from bot.addresses import ChannelRef
-from bot.addresses import MessageRef
-from bot.errors import ErrorCode
-from bot.errors import FieldError
-from bot.i18n import Plural
-from bot.i18n import Text
-from bot.i18n.translated import Translated
+from typing import Any, Final
+
+from bot import blocks, i18n
+from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.errors import ErrorCode, FieldError
+from bot.i18n import Plural, Text
+from bot.i18n.translated import TranslatedString
 from bot.models.interactions import Reply
 
 # ASCII output survives any database, even with a lone surrogate. Values have no cycles.
@@ -35,14 +28,14 @@ _encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 _decode = json.JSONDecoder().decode
 
 
-def _fields(kind: type) -> Callable[[Any], Iterable[Any]]:
-    names: tuple[str, ...] = vars(kind)["__slots__"]
+def _make_field_getter(cls: type) -> Callable[[Any], Iterable[Any]]:
+    names: tuple[str, ...] = vars(cls)["__slots__"]
     if len(names) > 1:
         return attrgetter(*names)
     return lambda value: [getattr(value, name) for name in names]
 
 
-_KINDS: Final[Mapping[str, type]] = {
+_TYPES_BY_TAG: Final[Mapping[str, type]] = {
     "p": blocks.Paragraph,
     "h": blocks.Heading,
     "i": blocks.Footnote,
@@ -71,7 +64,7 @@ _KINDS: Final[Mapping[str, type]] = {
     "city": i18n.TimezoneCity,
     "usual": i18n.StakeholderName,
     "quoted": i18n.Quoted,
-    "said": Translated,
+    "said": TranslatedString,
     "a": AccountRef,
     "in": ChannelRef,
     "to": MessageRef,
@@ -85,7 +78,7 @@ _KINDS: Final[Mapping[str, type]] = {
     "span": timedelta,
     "part": Fraction,
 }
-_APART: Final[Mapping[type, Callable[[Any], Iterable[Any]]]] = {
+_ENCODERS: Final[Mapping[type, Callable[[Any], Iterable[Any]]]] = {
     tuple: tuple,
     Text: lambda message: (message.source, message.args, *((message.context,) if message.context else ())),
     Plural: lambda message: (message.singular, message.plural, message.args),
@@ -95,51 +88,58 @@ _APART: Final[Mapping[type, Callable[[Any], Iterable[Any]]]] = {
     datetime: lambda instant: (instant.isoformat(),),
     timedelta: lambda delta: (delta.days, delta.seconds, delta.microseconds),
     Fraction: Fraction.as_integer_ratio,
-    Translated: lambda text: (str(text), text.translations),
+    TranslatedString: lambda text: (str(text), text.translations),
 }
 """Functions that return the fields of types that are not plain dataclasses."""
-_TOGETHER: Final[Mapping[type, Callable[..., Any]]] = {
+_DECODERS: Final[Mapping[type, Callable[..., Any]]] = {
     tuple: lambda *items: items,
     Text: lambda source, args, context="": Text(source, context=context, **args),
     Plural: lambda singular, plural, args: Plural(singular, plural, **args),
     datetime: datetime.fromisoformat,
 }
-_PACKED: Final = {cls: (tag, _APART.get(cls) or _fields(cls)) for tag, cls in _KINDS.items()}
-_MADE: Final = {tag: _TOGETHER.get(cls, cls) for tag, cls in _KINDS.items()}
+_ENCODERS_BY_TYPE: Final = {
+    cls: (tag, _ENCODERS.get(cls) or _make_field_getter(cls)) for tag, cls in _TYPES_BY_TAG.items()
+}
+_DECODERS_BY_TAG: Final = {tag: _DECODERS.get(cls, cls) for tag, cls in _TYPES_BY_TAG.items()}
 
 
 def serialize_reply(reply: Reply) -> str:
     """Serialise a reply as ASCII JSON, using its replacement blocks if it has any."""
-    return _packed(tuple(reply.instead or reply.blocks), reply.why, reply.faults, reply.is_farewell)
+    return _serialize(
+        tuple(reply.stored_blocks or reply.blocks), reply.error_code, reply.field_errors, reply.is_user_erased
+    )
 
 
 @lru_cache(maxsize=256)  # Everyone who votes the same way in a poll gets the same reply.
-def _packed(
-    answer: tuple[blocks.Block, ...], why: ErrorCode | None, faults: tuple[FieldError, ...], is_farewell: bool
+def _serialize(
+    reply_blocks: tuple[blocks.Block, ...],
+    error_code: ErrorCode | None,
+    errors: tuple[FieldError, ...],
+    is_farewell: bool,
 ) -> str:
-    packed = [_pack(answer), why, _pack(tuple((error.field, error.text) for error in faults))]
+    packed = [_pack(reply_blocks), error_code, _pack(tuple((error.field, error.text) for error in errors))]
     return _encode([*packed, True] if is_farewell else packed)
 
 
-def deserialize_reply(packed: str) -> Reply:
+def deserialize_reply(serialized: str) -> Reply:
     """Rebuild a reply from the output of `serialize_reply`.
 
     Raises:
         ValueError: The text is not a serialised reply.
     """
     try:
-        packed_blocks, error_code, packed_errors, *farewell = _decode(packed)
+        packed_blocks, error_code, packed_errors, *farewell = _decode(serialized)
         errors = tuple(FieldError(field, message) for field, message in _unpack(packed_errors))
         error_code = None if error_code is None else ErrorCode(error_code)
-        return Reply(_unpack(packed_blocks), error_code, errors, is_farewell=bool(farewell))
+        return Reply(_unpack(packed_blocks), error_code, errors, is_user_erased=bool(farewell))
     except (LookupError, TypeError, AttributeError) as error:
-        raise ValueError(f"not a packed reply: {packed[:80]!r}") from error
+        raise ValueError(f"not a packed reply: {serialized[:80]!r}") from error
 
 
 def _pack(value: Any) -> Any:
     cls = type(value)
-    if cls in _PACKED:
-        tag, get_fields = _PACKED[cls]
+    if cls in _ENCODERS_BY_TYPE:
+        tag, get_fields = _ENCODERS_BY_TYPE[cls]
         # Most fields are strings. This runs for every vote, so they skip the recursive call.
         return [tag, *[item if type(item) is str else _pack(item) for item in get_fields(value)]]
     if cls is MappingProxyType:
@@ -150,7 +150,7 @@ def _pack(value: Any) -> Any:
 def _unpack(packed: Any) -> Any:
     if isinstance(packed, list):
         tag, *fields = packed
-        return _MADE[tag](*map(_unpack, fields))
+        return _DECODERS_BY_TAG[tag](*map(_unpack, fields))
     if isinstance(packed, dict):
         return {name: _unpack(item) for name, item in packed.items()}
     return packed

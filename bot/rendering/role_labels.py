@@ -22,7 +22,7 @@ def format_role(role: Role) -> Text:
             return Text("coordinator")
 
 
-def seat_words(stakeholder: str, role: Role, *, pending: bool = False) -> LazyText:
+def format_membership(stakeholder: str, role: Role, *, pending: bool = False) -> LazyText:
     """Describe a membership by its role, its stakeholder group if any, and whether it awaits approval."""
     role_label = format_role(role)
     match bool(stakeholder), pending:
@@ -50,7 +50,7 @@ def capitalize_first(name: str) -> str:
     return name[:1].upper() + name[1:]
 
 
-def gone_words(group: TextArg, *, lost_role: bool) -> LazyText:
+def format_deactivation_notice(group: TextArg, *, lost_role: bool) -> LazyText:
     """Tell a deactivated member that they have lost their role or left the channel.
 
     This is all that they may see of the group.
@@ -60,25 +60,27 @@ def gone_words(group: TextArg, *, lost_role: bool) -> LazyText:
     return Text("You are no longer in the channel of {group}.", group=group)
 
 
-def term_day(until: datetime) -> ShortDay:
+def format_term_end(until: datetime) -> ShortDay:
     """Return the last day of a term of office as a date in UTC, so that it is the same for everyone."""
     return ShortDay(until, "UTC")
 
 
 def with_term(role: LazyText, until: datetime | None) -> LazyText:
     """Append "until" and the last day of the term to a role's label, if the term is limited."""
-    return role if until is None else Text("{role} until {day}", role=role, day=term_day(until))
+    return role if until is None else Text("{role} until {day}", role=role, day=format_term_end(until))
 
 
-def terms_ended(days: Iterable[datetime | None]) -> LazyText:
+def format_ended_terms(days: Iterable[datetime | None]) -> LazyText:
     """Say how many terms of office have ended, with the date if they all ended at the same time."""
     ended = [day for day in days if day is not None]
     if len({*ended}) > 1:
         return Plural("{n} term has ended.", "{n} terms have ended.", n=len(ended))
-    return Plural("{n} term ended {day}.", "{n} terms ended {day}.", n=len(ended), day=term_day(ended[0]))
+    return Plural(
+        "{n} term ended {day}.", "{n} terms ended {day}.", n=len(ended), day=format_term_end(ended[0])
+    )
 
 
-def in_a_row(number: int) -> LazyText:
+def format_term_number(number: int) -> LazyText:
     """Name a consecutive term of office from the second onwards: "second term", "term number 5"."""
     named = {2: Text("second term"), 3: Text("third term"), 4: Text("fourth term")}
     return named.get(number) or Text("term number {n}", n=number)

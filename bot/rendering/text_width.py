@@ -4,23 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-WIDTH = 78
+PAGE_WIDTH = 78
 """The width of a page, in columns."""
-ROOM = WIDTH - 4
+CONTENT_WIDTH = PAGE_WIDTH - 4
 """The width available to tables and buttons, which allows for messages being indented."""
-GAP = "  "
+COLUMN_GAP = "  "
 """The space between two columns of a table."""
 
-FIRST_WIDE = "\u2e80"
+FIRST_WIDE_CHARACTER = "\u2e80"
 """The code point at which Chinese and Japanese characters begin."""
 
 # `format_text` never outputs control characters, so NUL is free to stand for a space.
-FIRM_BLANK = "\x00"
+NO_BREAK_SPACE = "\x00"
 """A placeholder for a space at which a line must not be wrapped."""
 
-_NARROWEST = 8
+_MIN_COLUMN_WIDTH = 8
 """The width below which a table column is not shrunk."""
-_LONGEST_WORD = 24
+_MAX_WORD_WIDTH = 24
 """The widest word that a table column makes room for. Wider words overflow."""
 
 
@@ -30,15 +30,15 @@ def display_width(text: str) -> int:
         return len(text)
     from wcwidth import width
 
-    return width(text.replace(FIRM_BLANK, " "))
+    return width(text.replace(NO_BREAK_SPACE, " "))
 
 
-def padded(text: str, width: int) -> str:
+def pad_to_width(text: str, width: int) -> str:
     """Pad text with trailing spaces to a display width."""
     return text + " " * (width - display_width(text))
 
 
-def _longest_word(text: str) -> int:
+def _measure_longest_word(text: str) -> int:
     return max(map(display_width, text.split(" ")))
 
 
@@ -49,18 +49,18 @@ def wrap_lines(text: str, width: int) -> list[str]:
     """
     pieces: list[str] = []
     for word in text.split(" "):
-        pieces += _broken(word, width)
-    return filled(pieces, width, " ") or [""]
+        pieces += _split_wide_word(word, width)
+    return fill_lines(pieces, width, " ") or [""]
 
 
-def filled(pieces: Iterable[str], width: int, gap: str) -> list[str]:
+def fill_lines(pieces: Iterable[str], width: int, separator: str) -> list[str]:
     """Join pieces into lines, putting as many on each line as fit within `width`."""
     lines: list[str] = []
     remaining = 0
     for piece in pieces:
-        needed = len(gap) + display_width(piece)
+        needed = len(separator) + display_width(piece)
         if lines and needed <= remaining:
-            lines[-1] += gap + piece
+            lines[-1] += separator + piece
             remaining -= needed
         else:
             lines.append(piece)
@@ -68,7 +68,7 @@ def filled(pieces: Iterable[str], width: int, gap: str) -> list[str]:
     return lines
 
 
-def _broken(word: str, width: int) -> list[str]:
+def _split_wide_word(word: str, width: int) -> list[str]:
     if display_width(word) <= width:
         return [word]
     from wcwidth import iter_graphemes
@@ -84,18 +84,18 @@ def _broken(word: str, width: int) -> list[str]:
     return [piece for piece in pieces if piece]
 
 
-def shared(rows: Sequence[Sequence[str]]) -> list[int]:
+def fit_column_widths(rows: Sequence[Sequence[str]]) -> list[int]:
     """Return the width of each column of a table.
 
     If the table is too wide, the widest columns are shrunk first, down to their longest word.
     """
     columns = list(zip(*rows, strict=True))
-    widths = [min(max(map(display_width, column)), ROOM) for column in columns]
+    widths = [min(max(map(display_width, column)), CONTENT_WIDTH) for column in columns]
     min_widths = [
-        min(width, max(_NARROWEST, min(_LONGEST_WORD, max(map(_longest_word, column)))))
+        min(width, max(_MIN_COLUMN_WIDTH, min(_MAX_WORD_WIDTH, max(map(_measure_longest_word, column)))))
         for width, column in zip(widths, columns, strict=True)
     ]
-    excess = sum(widths) + len(GAP) * (len(widths) - 1) - ROOM
+    excess = sum(widths) + len(COLUMN_GAP) * (len(widths) - 1) - CONTENT_WIDTH
     while excess > 0 and widths != min_widths:
         widest = max(range(len(widths)), key=lambda index: (widths[index] > min_widths[index], widths[index]))
         widths[widest] -= 1

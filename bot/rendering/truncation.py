@@ -5,58 +5,60 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from bot.i18n import LazyText, Text, TextArg, changed, with_each
-from bot.i18n.translated import in_language
+from bot.i18n import LazyText, Text, TextArg, map_args, replace_args
+from bot.i18n.translated import select_translation
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 
-_LEGIBLE: Final = 20
+_MIN_TITLE_LENGTH: Final = 20
 """The fewest characters at which a truncated title is still informative."""
 
 
-def format_one_line(words: LazyText, reader: UserLocale, most: int) -> str:
+def format_one_line(message: LazyText, locale: UserLocale, max_length: int) -> str:
     """Format a message as one line of at most `max_length` characters.
 
     The longest piece of user text is truncated first, because the words after it usually give the status.
     """
-    line = _line(words, reader)
-    if len(line) <= most:
+    line = _format_line(message, locale)
+    if len(line) <= max_length:
         return line
-    languages = reader.reads, reader.language
-    words = with_each(words, lambda arg: in_language(arg, *languages) if isinstance(arg, str) else arg)
-    longest = max(_typed(words), key=len, default="")
-    available = most - len(line) + len(longest)
-    if available >= _LEGIBLE:
-        line = _line(_with(words, longest, truncate(longest, available)), reader)
-    return truncate(line, most)
+    languages = locale.unsupported_locale, locale.language
+    message = map_args(
+        message, lambda arg: select_translation(arg, *languages) if isinstance(arg, str) else arg
+    )
+    longest = max(_iter_user_texts(message), key=len, default="")
+    available = max_length - len(line) + len(longest)
+    if available >= _MIN_TITLE_LENGTH:
+        line = _format_line(_replace_user_text(message, longest, truncate_text(longest, available)), locale)
+    return truncate_text(line, max_length)
 
 
-def _line(words: LazyText, reader: UserLocale) -> str:
-    return " ".join(format_text(words, reader, PlainMarkup()).split())
+def _format_line(message: LazyText, locale: UserLocale) -> str:
+    return " ".join(format_text(message, locale, PlainMarkup()).split())
 
 
-def truncate(text: str, most: int) -> str:
+def truncate_text(text: str, max_length: int) -> str:
     """Shorten text to at most `max_length` characters, ending with an ellipsis if it was cut."""
-    return text if len(text) <= most else text[: most - 1].rstrip() + "…"
+    return text if len(text) <= max_length else text[: max_length - 1].rstrip() + "…"
 
 
-def _typed(words: object) -> Iterator[str]:
-    if isinstance(words, str):
-        yield words
-    elif isinstance(words, Text):
-        for value in words.args.values():
-            yield from _typed(value)
+def _iter_user_texts(message: object) -> Iterator[str]:
+    if isinstance(message, str):
+        yield message
+    elif isinstance(message, Text):
+        for value in message.args.values():
+            yield from _iter_user_texts(value)
 
 
-def _with(words: LazyText, typed: str, shorter: str) -> LazyText:
-    if not isinstance(words, Text):
-        return words
+def _replace_user_text(message: LazyText, original: str, replacement: str) -> LazyText:
+    if not isinstance(message, Text):
+        return message
     args: dict[str, TextArg] = {}
-    for name, value in words.args.items():
-        if value == typed:
-            args[name] = shorter
+    for name, value in message.args.items():
+        if value == original:
+            args[name] = replacement
         elif isinstance(value, Text):
-            args[name] = _with(value, typed, shorter)
+            args[name] = _replace_user_text(value, original, replacement)
         else:
             args[name] = value
-    return changed(words, args)
+    return replace_args(message, args)

@@ -1,105 +1,125 @@
 """Action items: assignees, due dates and overdue notices."""
 
 from __future__ import annotations
+
 from functools import partial
+
 from bot.framework import hooks
-from bot.framework.events import MemberLeft
-from bot.framework.events import MembersRemoved
-from bot.framework.events import SuspensionEnded
-from bot.framework.feature import Feature
-from bot.framework.feature import Handler
-from bot.framework.feature import Job
-from bot.framework.feature import Lookup
-from bot.framework.feature import PublicAuditText
-from bot.framework.feature import passes_guard
+from bot.framework.events import MemberLeft, MembersRemoved, SuspensionEnded
+from bot.framework.feature import Feature, Handler, Job, Lookup, PublicAuditText, passes_guard
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.action_items import commands
-from commands.action_items import handlers
-from commands.action_items import jobs
-from commands.action_items import lookup
-from commands.action_items import notifications
-from commands.action_items import permissions
-from commands.action_items import summaries
+from commands.action_items import commands, handlers, jobs, lookup, notifications, permissions, summaries
 from storage import action_items
-from storage.action_items import Status
+from storage.action_items import ActionItemStatus
 from storage.session import UnitOfWork
 
-_CHANGE = {"action": permissions.may_change}
+_OPEN_ITEM_GUARDS = {"action": permissions.require_can_edit_open}
 
 feature = Feature[UnitOfWork](
     name="action",
     description=Text("actions: who does what by when"),
     commands=(
         Handler(
-            commands.Add,
-            handlers.add,
-            {"decision": permissions.may_carry_out, "poll": permissions.may_follow_up},
-            customize_form=handlers.window,
-            alone=handlers.own_actions,
+            commands.AddActionItem,
+            handlers.add_action_item,
+            {"decision": permissions.require_decision_in_force, "poll": permissions.require_can_follow_up},
+            customize_form=handlers.customize_item_form,
+            overview=handlers.list_own_items,
         ),
-        Handler(commands.Mediate, handlers.mediate, customize_form=handlers.mediator_window),
-        Handler(commands.List, handlers.list_actions),
-        Handler(commands.Show, handlers.show),
         Handler(
-            commands.Edit, handlers.edit, _CHANGE, customize_form=handlers.window, undo=handlers.restore_text
+            commands.RequestMediation,
+            handlers.request_mediation,
+            customize_form=handlers.customize_mediation_form,
+        ),
+        Handler(commands.ListActionItems, handlers.list_action_items),
+        Handler(commands.ShowActionItem, handlers.show_action_item),
+        Handler(
+            commands.EditActionItem,
+            handlers.edit_action_item,
+            _OPEN_ITEM_GUARDS,
+            customize_form=handlers.customize_item_form,
+            undo=handlers.restore_text,
         ),
         # A completed item can still be given a result, so the guard only filters suggestions.
         Handler(
-            commands.Done,
-            handlers.done,
-            suits={"action": partial(passes_guard, permissions.may_change)},
+            commands.CompleteActionItem,
+            handlers.complete_action_item,
+            suggestion_filters={"action": partial(passes_guard, permissions.require_can_edit_open)},
         ),
-        Handler(commands.Assign, handlers.assign, _CHANGE, customize_form=handlers.window),
-        Handler(commands.Decline, handlers.decline, {"action": permissions.may_decline}),
-        Handler(commands.RescheduleActionItem, handlers.due, _CHANGE, customize_form=handlers.window),
         Handler(
-            commands.Drop,
-            handlers.drop,
-            {"action": permissions.may_cancel},
+            commands.AssignActionItem,
+            handlers.assign_action_item,
+            _OPEN_ITEM_GUARDS,
+            customize_form=handlers.customize_item_form,
         ),
-        Handler(commands.Reopen, handlers.reopen, {"action": permissions.may_reopen}),
-        Handler(commands.Remind, handlers.remind, {"action": permissions.require_can_remind}),
+        Handler(
+            commands.DeclineActionItem,
+            handlers.decline_action_item,
+            {"action": permissions.require_can_decline},
+        ),
+        Handler(
+            commands.RescheduleActionItem,
+            handlers.reschedule_action_item,
+            _OPEN_ITEM_GUARDS,
+            customize_form=handlers.customize_item_form,
+        ),
+        Handler(
+            commands.CancelActionItem,
+            handlers.cancel_action_item,
+            {"action": permissions.require_can_cancel},
+        ),
+        Handler(
+            commands.ReopenActionItem, handlers.reopen_action_item, {"action": permissions.require_can_reopen}
+        ),
+        Handler(
+            commands.RemindAssignees, handlers.remind_assignees, {"action": permissions.require_can_remind}
+        ),
     ),
     jobs=(Job(jobs.OVERDUE_JOB, "action", jobs.mark_overdue),),
     entities=(
         Lookup(
             "action",
-            lookup.find,
-            lookup.suggest,
-            letter="A",
-            which=Text("Which action do you mean?"),
-            within={"poll": summaries.within},
-            began=lambda item: item.created_at,
+            lookup.get_action_item,
+            lookup.suggest_action_items,
+            id_prefix="A",
+            choice_prompt=Text("Which action do you mean?"),
+            related_details={"poll": summaries.render_poll_follow_ups},
+            get_start_time=lambda item: item.created_at,
         ),
-        Lookup("owners", lookup.find_owners, lookup.suggest_owners, lookup.as_typed),
+        Lookup("owners", lookup.resolve_assignees, lookup.suggest_assignees, lookup.format_assignees),
         Lookup(
-            "owners or group", lookup.find_owners_or_group, lookup.suggest_owners_or_group, lookup.as_typed
+            "owners or group",
+            lookup.resolve_assignees_or_group,
+            lookup.suggest_assignees_or_group,
+            lookup.format_assignees,
         ),
     ),
     listeners={
-        SuspensionEnded: handlers.end_suspension,
-        MemberLeft: handlers.member_left,
-        MembersRemoved: handlers.members_removed,
+        SuspensionEnded: handlers.on_suspension_ended,
+        MemberLeft: handlers.on_member_left,
+        MembersRemoved: handlers.on_members_removed,
     },
     hooks=(
-        hooks.inbox(notifications.needs, precheck=(action_items.in_state(Status.OPEN),)),
+        hooks.inbox(
+            notifications.list_inbox_items, precheck=(action_items.make_inbox_query(ActionItemStatus.OPEN),)
+        ),
         hooks.summary_items(
             {
-                SummarySection.COMING: summaries.coming,
-                SummarySection.WORK: summaries.work,
-                SummarySection.TOPICS: summaries.topics,
+                SummarySection.UPCOMING: summaries.list_long_overdue,
+                SummarySection.ASSIGNMENTS: summaries.list_pinned_card_items,
+                SummarySection.AGENDA_ITEMS: summaries.list_agenda_items,
             }
         ),
         hooks.minutes_lines(
             {
-                "action.added": summaries.minutes_of_added,
-                "action.done": summaries.minutes_of_done,
+                "action.added": summaries.make_added_minutes_line,
+                "action.done": summaries.make_done_minutes_line,
             }
         ),
-        hooks.calendar_events(summaries.dates),
-        hooks.group_page(summaries.on_group_page),
-        hooks.stakeholder_shares(summaries.shares),
+        hooks.calendar_events(summaries.list_calendar_events),
+        hooks.group_page(summaries.render_group_page_section),
+        hooks.stakeholder_shares(summaries.list_stakeholder_shares),
     ),
     audit={
         "action.added": PublicAuditText(Text("Action added")),

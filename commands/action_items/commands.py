@@ -28,19 +28,19 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Text
-from storage.action_items import ActionView, Status
-from storage.liaisons import LiaisonRequest, Recipient
+from storage.action_items import ActionItemStatus, ActionItemView
+from storage.liaisons import LiaisonRecipient, LiaisonRequest
 from storage.meetings.meetings import Meeting
 from storage.members.memberships import Member
 from storage.objections.objections import Objection
 from storage.polls.polls import Poll
 
-Owners = tuple[Member, ...]
-_line = TextParam(description=Text("a label to gather actions by"), max_length=60, needs_name=True)
-_NOTE = 1000
+Assignees = tuple[Member, ...]
+_LABEL_PARAM = TextParam(description=Text("a label to gather actions by"), max_length=60, needs_name=True)
+_MAX_NOTE_LENGTH = 1000
 
 
-class Decided(Protocol):
+class LinkedDecision(Protocol):
     """The part of a decision that action items need, so that they do not import that feature."""
 
     @property
@@ -52,7 +52,7 @@ class Decided(Protocol):
         """Whether the decision still applies."""
 
 
-class Add(Command):
+class AddActionItem(Command):
     path = "action add"
     aliases = (
         "task",
@@ -67,7 +67,9 @@ class Add(Command):
         Sentence("{who} to {text} by {due}"),
         Sentence("{who} {text} by {due}"),
         NewMenuItem(Text("Action"), Text("Somebody does something by a day."), order=4),
-        Shortcut(name=Text("Make action"), description=Text("Make this message an action"), message="text"),
+        Shortcut(
+            name=Text("Make action"), description=Text("Make this message an action"), message_param="text"
+        ),
     )
 
     text: Annotated[
@@ -75,7 +77,7 @@ class Add(Command):
         TextParam(description=Text("what is to be done"), label=Text("What needs to be done?")),
     ]
     who: Annotated[
-        Owners | Recipient | None,
+        Assignees | LiaisonRecipient | None,
         EntityParam(
             "owners or group",
             description=Text("who does it, or nobody for you"),
@@ -85,16 +87,17 @@ class Add(Command):
         ),
     ] = None
     due: Annotated[
-        datetime | None, DateTimeParam(description=Text("by when"), label=Text("Due"), day=True)
+        datetime | None, DateTimeParam(description=Text("by when"), label=Text("Due"), date_only=True)
     ] = None
-    line: Annotated[str, _line] = ""
+    line: Annotated[str, _LABEL_PARAM] = ""
     poll: Annotated[
-        Poll | None, EntityParam("poll", description=Text("the closed poll that it follows up"), letter="P")
+        Poll | None,
+        EntityParam("poll", description=Text("the closed poll that it follows up"), id_prefix="P"),
     ] = None
     decision: Annotated[
-        Decided | None,
+        LinkedDecision | None,
         EntityParam(
-            "decision", description=Text("the decision that it carries out, such as D-1.7"), letter="D"
+            "decision", description=Text("the decision that it carries out, such as D-1.7"), id_prefix="D"
         ),
     ] = None
     part: Annotated[
@@ -112,7 +115,7 @@ class Add(Command):
     ] = None
 
 
-class Mediate(Command):
+class RequestMediation(Command):
     path = "action mediate"
     title = Text("Ask a mediator")
     description = Text("Ask a person or a group to mediate")
@@ -123,7 +126,7 @@ class Mediate(Command):
         str, TextParam(description=Text("what is to be done"), label=Text("What needs to be done?"))
     ]
     who: Annotated[
-        Owners | Recipient,
+        Assignees | LiaisonRecipient,
         EntityParam(
             "owners or group",
             description=Text("who does it"),
@@ -133,7 +136,7 @@ class Mediate(Command):
         ),
     ]
     due: Annotated[
-        datetime | None, DateTimeParam(description=Text("by when"), label=Text("Due"), day=True)
+        datetime | None, DateTimeParam(description=Text("by when"), label=Text("Due"), date_only=True)
     ] = None
     request: Annotated[
         LiaisonRequest | None,
@@ -145,7 +148,7 @@ class Mediate(Command):
     ] = None
 
 
-class List(Command):
+class ListActionItems(Command):
     path = "action list"
     aliases = ("actions",)
     description = Text("Show open actions")
@@ -156,39 +159,39 @@ class List(Command):
     entry_points = (MenuItem(Menu.PAGES), Page("actions"), Modal())
 
     who: Annotated[
-        Owners | None,
+        Assignees | None,
         EntityParam("owners", description=Text("only those of one person"), syntax=Syntax.PEOPLE),
     ] = None
     state: Annotated[
-        Status,
+        ActionItemStatus,
         ChoiceParam(
             description=Text("open, done or cancelled"),
-            choices=Status,
+            choices=ActionItemStatus,
             labels=(
-                (Status.OPEN, Text("open", context="action")),
-                (Status.DONE, Text("done", context="action")),
-                (Status.CANCELLED, Text("cancelled", context="action")),
+                (ActionItemStatus.OPEN, Text("open", context="action")),
+                (ActionItemStatus.DONE, Text("done", context="action")),
+                (ActionItemStatus.CANCELLED, Text("cancelled", context="action")),
             ),
             aliases=(
-                (Status.OPEN, "active, pending, todo, overdue, late"),
-                (Status.DONE, "closed, completed, finished"),
-                (Status.CANCELLED, "dropped, canceled"),
+                (ActionItemStatus.OPEN, "active, pending, todo, overdue, late"),
+                (ActionItemStatus.DONE, "closed, completed, finished"),
+                (ActionItemStatus.CANCELLED, "dropped, canceled"),
             ),
         ),
-    ] = Status.OPEN
-    line: Annotated[str, _line] = ""
+    ] = ActionItemStatus.OPEN
+    line: Annotated[str, _LABEL_PARAM] = ""
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
-class OfAction(Command):
+class ActionItemCommand(Command):
     """Base class for commands that act on one action item."""
 
     permission = Permission.OBSERVER
 
-    action: Annotated[ActionView, EntityParam("action", description=Text("which action, such as A-1"))]
+    action: Annotated[ActionItemView, EntityParam("action", description=Text("which action, such as A-1"))]
 
 
-class Show(OfAction):
+class ShowActionItem(ActionItemCommand):
     path = "action show"
     description = Text("Show an action")
     permission = Permission.ANYONE
@@ -197,7 +200,7 @@ class Show(OfAction):
     entry_points = (Page("A-"),)
 
 
-class Edit(OfAction):
+class EditActionItem(ActionItemCommand):
     path = "action edit"
     title = Text("Edit action")
     description = Text("Change what an action says")
@@ -209,7 +212,7 @@ class Edit(OfAction):
     ]
 
 
-class Done(OfAction):
+class CompleteActionItem(ActionItemCommand):
     path = "action done"
     title = Text("Mark as done")
     description = Text("Mark an action as done")
@@ -218,11 +221,12 @@ class Done(OfAction):
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
     note: Annotated[
-        str, LongTextParam(description=Text("what came of it"), label=Text("Result"), max_length=_NOTE)
+        str,
+        LongTextParam(description=Text("what came of it"), label=Text("Result"), max_length=_MAX_NOTE_LENGTH),
     ] = ""
 
 
-class Assign(OfAction):
+class AssignActionItem(ActionItemCommand):
     path = "action assign"
     aliases = ("action to",)
     title = Text("Reassign")
@@ -231,7 +235,7 @@ class Assign(OfAction):
     form = FormSpec(Text("Reassign"))
 
     who: Annotated[
-        Owners | Recipient,
+        Assignees | LiaisonRecipient,
         EntityParam(
             "owners or group",
             description=Text("who does it"),
@@ -241,14 +245,14 @@ class Assign(OfAction):
     ]
 
 
-class Decline(OfAction):
+class DeclineActionItem(ActionItemCommand):
     path = "action decline"
     title = Text("Not me")
     description = Text("Give an action back")
     example = "/action decline A-1"
 
 
-class RescheduleActionItem(OfAction):
+class RescheduleActionItem(ActionItemCommand):
     path = "action due"
     aliases = (
         "action postpone",
@@ -261,11 +265,11 @@ class RescheduleActionItem(OfAction):
 
     when: Annotated[
         datetime | None,
-        DateTimeParam(description=Text("by when"), label=Text("Due"), day=True, moves="due_at"),
+        DateTimeParam(description=Text("by when"), label=Text("Due"), date_only=True, reschedules="due_at"),
     ] = None
 
 
-class Drop(OfAction):
+class CancelActionItem(ActionItemCommand):
     path = "action drop"
     aliases = ("action cancel",)
     title = Text("Cancel action")
@@ -273,10 +277,10 @@ class Drop(OfAction):
     example = Text('/action drop A-1 "The meeting was cancelled"')
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    reason: Annotated[str, LongTextParam(description=Text("why"), max_length=_NOTE)] = ""
+    reason: Annotated[str, LongTextParam(description=Text("why"), max_length=_MAX_NOTE_LENGTH)] = ""
 
 
-class Reopen(OfAction):
+class ReopenActionItem(ActionItemCommand):
     path = "action reopen"
     aliases = ("action open",)
     title = Text("Open again")
@@ -284,7 +288,7 @@ class Reopen(OfAction):
     example = "/action reopen A-1"
 
 
-class Remind(OfAction):
+class RemindAssignees(ActionItemCommand):
     path = "action remind"
     description = Text("Ask how an action is going")
     permission = Permission.COORDINATOR

@@ -1,151 +1,133 @@
 """Command handlers, forms and event listeners for action items."""
 
 from __future__ import annotations
-from collections.abc import Mapping
-from collections.abc import Sequence
+
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
-from bot.blocks import ButtonRow
-from bot.blocks import make_button
-from bot.dates.timezones import is_whole_day
-from bot.errors import CommandError
-from bot.errors import ErrorCode
-from bot.errors import FormRequired
-from bot.errors import invalid_argument
-from bot.errors import require_change
+
+from bot.blocks import ButtonRow, make_button
+from bot.dates.timezones import is_end_of_day
+from bot.errors import CommandError, ErrorCode, FormRequired, invalid_argument, require_change
 from bot.framework.buttons import make_next_page_button
 from bot.framework.context import CommandContext
-from bot.framework.events import ActionItemChanged
-from bot.framework.events import MemberLeft
-from bot.framework.events import MembersRemoved
-from bot.framework.events import SuspensionEnded
+from bot.framework.events import ActionItemChanged, MemberLeft, MembersRemoved, SuspensionEnded
 from bot.framework.form_limits import MAX_FIELDS
-from bot.framework.quotas import get_quota_start
-from bot.framework.quotas import require_quota
-from bot.framework.undo import make_undo_buttons
-from bot.framework.undo import undo_conflict_error
-from bot.i18n import LazyText
-from bot.i18n import ShortDateTime
-from bot.i18n import ShortDay
-from bot.i18n import Text
+from bot.framework.quotas import get_quota_start, require_quota
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
+from bot.i18n import LazyText, ShortDateTime, ShortDay, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
-from bot.models.interactions import FieldType
-from bot.models.interactions import Form
-from bot.models.interactions import FormField
-from bot.models.interactions import Reply
-from bot.models.interactions import RequestSource
+from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.parse.due_dates import resolve_due_date
-from bot.rendering.formatter import PlainMarkup
-from bot.rendering.formatter import format_text
+from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import join_lines
 from commands.action_items import views
-from commands.action_items.commands import Add
-from commands.action_items.commands import Assign
-from commands.action_items.commands import Decline
-from commands.action_items.commands import Done
-from commands.action_items.commands import Drop
-from commands.action_items.commands import Edit
-from commands.action_items.commands import List
-from commands.action_items.commands import Mediate
-from commands.action_items.commands import Remind
-from commands.action_items.commands import Reopen
-from commands.action_items.commands import RescheduleActionItem
-from commands.action_items.commands import Show
-from commands.action_items.jobs import update_page_and_reminders
-from commands.action_items.lookup import find_owners
-from commands.action_items.notifications import notify_assignees
-from commands.action_items.notifications import warn_about_unreached
-from commands.action_items.permissions import GIVEN
-from commands.action_items.permissions import can_manage
-from commands.action_items.permissions import is_assignee
-from commands.action_items.permissions import may_cancel
-from commands.action_items.permissions import may_carry_out
-from commands.action_items.permissions import may_change
-from commands.action_items.permissions import may_decline
-from commands.action_items.permissions import may_edit
-from commands.action_items.permissions import may_follow_up
-from commands.action_items.permissions import may_reopen
-from commands.action_items.permissions import require_can_remind
-from commands.action_items.permissions import require_current_members
+from commands.action_items.commands import (
+    AddActionItem,
+    AssignActionItem,
+    CancelActionItem,
+    CompleteActionItem,
+    DeclineActionItem,
+    EditActionItem,
+    ListActionItems,
+    RemindAssignees,
+    ReopenActionItem,
+    RequestMediation,
+    RescheduleActionItem,
+    ShowActionItem,
+)
+from commands.action_items.jobs import schedule_follow_up
+from commands.action_items.lookup import resolve_assignees
+from commands.action_items.notifications import notify_assignees, warn_about_unreached
+from commands.action_items.permissions import (
+    ASSIGNMENT_QUOTA,
+    can_manage,
+    is_assignee,
+    require_can_cancel,
+    require_can_decline,
+    require_can_edit,
+    require_can_edit_open,
+    require_can_follow_up,
+    require_can_remind,
+    require_can_reopen,
+    require_current_members,
+    require_decision_in_force,
+)
 from commands.action_items.rules import WEEK
-from storage import action_items
-from storage import audit
-from storage import liaisons
-from storage.account import change_notices
-from storage.account import delivery_log
-from storage.account import notifications
-from storage.action_items import ActionItem
-from storage.action_items import ActionOwner
-from storage.action_items import ActionView
-from storage.action_items import Status
+from storage import action_items, audit, liaisons
+from storage.account import change_notices, delivery_log, notifications
+from storage.action_items import ActionAssignee, ActionItem, ActionItemStatus, ActionItemView
 from storage.db.normalize import normalize_name
-from storage.db.short_ids import next_number
-from storage.liaisons import LiaisonRequest
-from storage.liaisons import Recipient
+from storage.db.short_ids import allocate_number
+from storage.liaisons import LiaisonRecipient, LiaisonRequest
 from storage.members import memberships
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-LISTED = 20
-ON_PAGE = 50
-_FROM_MESSAGE = 200
+CHAT_PAGE_SIZE = 20
+WEB_PAGE_SIZE = 50
+_MAX_PREFILL_LENGTH = 200
 """The number of characters that are copied into a form from a message, request or objection."""
 
 
 # Commands
 
 
-def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+def add_action_item(ctx: CommandContext[UnitOfWork], command: AddActionItem) -> Reply:
     """Add an action item, assigned to the caller unless others are named.
 
     If another group is named instead of members, a liaison request is sent to that group.
     """
-    if isinstance(command.who, Recipient):
-        return _ask_group(ctx, command, command.who)
+    if isinstance(command.who, LiaisonRecipient):
+        return _send_liaison_request(ctx, command, command.who)
     tx, group = ctx.tx, ctx.group
-    assignees = command.who or find_owners(ctx, "me", False)
+    assignees = command.who or resolve_assignees(ctx, "me", False)
     require_current_members(assignees)
-    due_at = None if command.due is None else resolve_due_date(ctx, "due", command.due, group.zone)
+    due_at = None if command.due is None else resolve_due_date(ctx, "due", command.due, group.timezone)
     if any(member.number != ctx.membership.number for member in assignees):
-        assigned_today = action_items.given_since(tx, group.id, ctx.membership.number, get_quota_start(ctx))
-        require_quota(ctx, GIVEN, spent=assigned_today)
-    poll_short_id = _followed_up(ctx, command)
+        assigned_today = action_items.count_assigned_to_others(
+            tx, group.id, ctx.membership.number, get_quota_start(ctx)
+        )
+        require_quota(ctx, ASSIGNMENT_QUOTA, used=assigned_today)
+    poll_short_id = _resolve_source_poll(ctx, command)
     numbers = [member.number for member in assignees]
     row = ActionItem(
         key=ctx.generate_key(),
         group_id=group.id,
-        number=next_number(tx, group.id, "action"),
+        number=allocate_number(tx, group.id, "action"),
         text=command.text,
-        line=command.line,
-        line_folded=normalize_name(command.line),
-        poll=poll_short_id,
-        link=ctx.request.known.permalink,
+        label=command.line,
+        normalized_label=normalize_name(command.line),
+        poll_short_id=poll_short_id,
+        link=ctx.request.platform_info.permalink,
         due_at=due_at,
-        opened_by=ctx.membership.number,
-        opened_at=ctx.now,
-        given_by=ctx.membership.number,
-        given_at=ctx.now,
+        created_by=ctx.membership.number,
+        created_at=ctx.now,
+        assigned_by=ctx.membership.number,
+        assigned_at=ctx.now,
         changed_at=ctx.now,
-        owners=[ActionOwner(participant=number) for number in numbers],
+        assignees=[ActionAssignee(participant=number) for number in numbers],
     )
     tx.add(row)
-    item = action_items.view(tx, row)
+    item = action_items.get_view(tx, row)
     optional_facts = {
         "due": audit_chain.format_timestamp(due_at) if due_at else "",
-        "line": item.line,
-        "poll": item.poll,
+        "line": item.label,
+        "poll": item.poll_short_id,
     }
     details = {name: value for name, value in optional_facts.items() if value}
     facts: dict[str, AuditValue] = {"text": item.text, "owners": list(numbers), **details}
-    _note_step(ctx, "action.added", item, facts, link=item.link)
-    update_page_and_reminders(ctx, item)
-    meeting_blocks = ctx.invoke_button(views.back_to(command.meeting)).blocks if command.meeting else ()
-    return Reply((*views.added(item), *warn_about_unreached(ctx, item), *meeting_blocks))
+    _log_status_change(ctx, "action.added", item, facts, link=item.link)
+    schedule_follow_up(ctx, item)
+    meeting_blocks = (
+        ctx.invoke_button(views.make_meeting_button(command.meeting)).blocks if command.meeting else ()
+    )
+    return Reply((*views.render_added(item), *warn_about_unreached(ctx, item), *meeting_blocks))
 
 
-def _followed_up(ctx: CommandContext[UnitOfWork], command: Add) -> str:
+def _resolve_source_poll(ctx: CommandContext[UnitOfWork], command: AddActionItem) -> str:
     """Return the short id of the poll or poll item that the action item follows up, or "" for none.
 
     Raises:
@@ -153,19 +135,21 @@ def _followed_up(ctx: CommandContext[UnitOfWork], command: Add) -> str:
     """
     poll, part = command.poll, command.part
     if command.decision is not None:
-        may_carry_out(ctx, command.decision)
+        require_decision_in_force(ctx, command.decision)
         poll = polls.find_in_any_group(ctx.tx, command.decision.poll_key)
     if poll is None and part:
         raise invalid_argument("poll", Text("Which poll has this part?"))
     if poll is None:
         return ""
-    may_follow_up(ctx, poll)
+    require_can_follow_up(ctx, poll)
     if part and polls.find_by_number(ctx.tx, poll.group_id, poll.number, None, part) is None:
         raise invalid_argument("part", Text("There is no part {part} here.", part=part))
-    return f"P-{poll.number}.{part}" if part else poll.short
+    return f"P-{poll.number}.{part}" if part else poll.short_id
 
 
-def _ask_group(ctx: CommandContext[UnitOfWork], command: Add, receiver: Recipient) -> Reply:
+def _send_liaison_request(
+    ctx: CommandContext[UnitOfWork], command: AddActionItem, recipient: LiaisonRecipient
+) -> Reply:
     """Send the action item to another group as a liaison request.
 
     For a group that is unknown to the caller, a form opens first: its name may only happen to match that of
@@ -175,52 +159,54 @@ def _ask_group(ctx: CommandContext[UnitOfWork], command: Add, receiver: Recipien
         raise CommandError(
             Text("A request to a group has only a text and a date. Leave out the rest."), ErrorCode.MALFORMED
         )
-    arguments = {"text": command.text, "who": receiver.typed}
+    arguments = {"text": command.text, "who": recipient.unique_name}
     if command.due is not None:
         arguments["due"] = f"{command.due:%Y-%m-%dT%H:%M}Z"
-    if receiver.other is not None and not receiver.other.is_known:
-        raise _request_window(ctx, arguments)
+    if recipient.other is not None and not recipient.other.is_known:
+        raise _make_liaison_form(ctx, arguments)
     return ctx.invoke_button(make_button(Text("Send request"), "request ask", ctx.group.id, **arguments))
 
 
-def _request_window(ctx: CommandContext[UnitOfWork], given: Mapping[str, str]) -> FormRequired:
+def _make_liaison_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, str]) -> FormRequired:
     group = {"group": ctx.group.name} if ctx.request.channel.is_private else {}
-    return FormRequired("request ask", {**given, **group})
+    return FormRequired("request ask", {**arguments, **group})
 
 
-def mediate(ctx: CommandContext[UnitOfWork], command: Mediate) -> Reply:
+def request_mediation(ctx: CommandContext[UnitOfWork], command: RequestMediation) -> Reply:
     """Ask a member or another group to mediate, by adding an action item for them."""
-    return add(ctx, Add(text=command.text, who=command.who, due=command.due))
+    return add_action_item(ctx, AddActionItem(text=command.text, who=command.who, due=command.due))
 
 
-def mediator_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_mediation_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Fill in the mediation form in the group's language, with a due date in two weeks.
 
     In a public group, a private request is named only by its id, so that its text is not published.
     """
-    dispute = known.get("request") or known.get("objection")
+    dispute = arguments.get("request") or arguments.get("objection")
     text: LazyText = Text("Find an answer that both sides accept")
     if isinstance(dispute, LiaisonRequest) and ctx.group.public_from is not None and not dispute.is_public:
         text = Text("Mediate on {id}", id=dispute.short_id)
     elif dispute is not None:
         subject = dispute.text if isinstance(dispute, LiaisonRequest) else dispute.question
-        text = Text("Mediate on {id}: {text}", id=dispute.short_id, text=subject[:_FROM_MESSAGE])
+        text = Text("Mediate on {id}: {text}", id=dispute.short_id, text=subject[:_MAX_PREFILL_LENGTH])
 
     def customize_field(field: FormField) -> FormField:
         match field.name:
             case "text":
-                return replace(field, value=field.value or format_text(text, ctx.group.reader, PlainMarkup()))
+                return replace(field, value=field.value or format_text(text, ctx.group.locale, PlainMarkup()))
             case "who":
-                return replace(field, input=FieldType.TEXT, most=200)
+                return replace(field, field_type=FieldType.TEXT, max_length=200)
             case "due" if not field.value:
-                return replace(field, value="in 2 weeks", at=ctx.now + 2 * WEEK)
+                return replace(field, value="in 2 weeks", initial_datetime=ctx.now + 2 * WEEK)
             case _:
                 return field
 
     return form.map_fields(customize_field)
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_item_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Add a member picker and default values to the forms that add or change an action item.
 
     The due date defaults to a week from now, because items without one get no reminders. A follow-up of a
@@ -229,21 +215,21 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
 
     def customize_field(field: FormField) -> FormField:
         match field.name:
-            case "text" if "action" in known:
-                return replace(field, value=field.value or known["action"].text)
+            case "text" if "action" in arguments:
+                return replace(field, value=field.value or arguments["action"].text)
             case "text" if ctx.request.source is RequestSource.SHORTCUT:
-                return replace(field, value=field.value[:_FROM_MESSAGE])
+                return replace(field, value=field.value[:_MAX_PREFILL_LENGTH])
             case "who" if not field.value:
-                return replace(field, input=FieldType.PEOPLE, choices=())
+                return replace(field, field_type=FieldType.PEOPLE, choices=())
             case "due" | "when" if not field.value:
-                return replace(field, value="in 1 week", at=ctx.now + WEEK)
+                return replace(field, value="in 1 week", initial_datetime=ctx.now + WEEK)
             case _:
                 return field
 
-    poll: Poll | None = known.get("poll")
-    if poll is not None and poll.parts and not any(field.name == "part" for field in form.fields):
+    poll: Poll | None = arguments.get("poll")
+    if poll is not None and poll.item_count and not any(field.name == "part" for field in form.fields):
         part = FormField(
-            "part", Text("Which part?"), hint=Text("Its number. Leave empty if it is for all."), most=20
+            "part", Text("Which part?"), hint=Text("Its number. Leave empty if it is for all."), max_length=20
         )
         form = replace(form, fields=(*form.fields, part))
     if (
@@ -255,275 +241,308 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
             "line",
             Text("Label"),
             hint=Text("In reports, actions with the same label stand together."),
-            most=60,
+            max_length=60,
         )
         form = replace(form, fields=(*form.fields, label))
     return form.map_fields(customize_field)
 
 
-def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+def show_action_item(ctx: CommandContext[UnitOfWork], command: ShowActionItem) -> Reply:
     """Show an action item, with buttons for the changes that the caller may make."""
     item = command.action
     if ctx.membership_or_none is None:
-        blocks = views.shown(item, changes=False, cancels=False, public=ctx.is_outside)
+        blocks = views.render_details(item, can_edit=False, can_cancel=False, is_public=ctx.is_outsider)
     else:
         is_manager = can_manage(ctx, item)
-        blocks = views.shown(item, changes=is_manager or is_assignee(ctx, item), cancels=is_manager)
-    return Reply(blocks, entry=views.entry_on_page(item, ctx.now) if ctx.is_page else None)
+        blocks = views.render_details(
+            item, can_edit=is_manager or is_assignee(ctx, item), can_cancel=is_manager
+        )
+    return Reply(blocks, list_item=views.make_list_item(item, ctx.now) if ctx.is_page else None)
 
 
-def list_actions(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_action_items(ctx: CommandContext[UnitOfWork], command: ListActionItems) -> Reply:
     """Show one page of the group's action items, filtered by status, assignee and label."""
     if command.who and len(command.who) > 1:
         raise invalid_argument("who", Text("Name one person."))
     participant = command.who[0].number if command.who else 0
     group_id, state = ctx.group.id, command.state
-    page_size = ON_PAGE if ctx.is_page else LISTED
+    page_size = WEB_PAGE_SIZE if ctx.is_page else CHAT_PAGE_SIZE
     offset = (command.page - 1) * page_size
     label = normalize_name(command.line)
     matches = action_items.list_action_items(
-        ctx.tx, group_id, state, page_size + 1, offset, participant, label, ctx.begins
+        ctx.tx, group_id, state, page_size + 1, offset, participant, label, ctx.visible_since
     )
     next_page = None
     if len(matches) > page_size and not label:  # A label may not fit into the payload of a button.
         who = f"#{participant}" if participant else ""
         next_page = make_next_page_button(
-            Text("Next", context="page"), List.path, group_id, command.page, state=state.value, who=who
+            Text("Next", context="page"),
+            ListActionItems.path,
+            group_id,
+            command.page,
+            state=state.value,
+            who=who,
         )
     if ctx.is_page:
-        blocks = views.page(matches[:page_size], state, ctx.now, next_page)
+        blocks = views.render_web_list(matches[:page_size], state, ctx.now, next_page)
     else:
-        blocks = views.listed(matches[:page_size], state, group_id, ctx.now, next_page)
-    if liaisons.list_requests(ctx.tx, group_id, True, 1, 0, ctx.begins, ctx.is_outside):
+        blocks = views.render_chat_list(matches[:page_size], state, group_id, ctx.now, next_page)
+    if liaisons.list_requests(ctx.tx, group_id, True, 1, 0, ctx.visible_since, ctx.is_outsider):
         blocks += (ButtonRow((make_button(Text("Show requests"), "request list", group_id),)),)
     return Reply(blocks)
 
 
-def own_actions(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def list_own_items(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Answer `/action` without arguments by listing the caller's open action items.
 
     Returns:
         The list, or None to open the form instead: the caller has no items, or clicked Add action.
     """
-    if ctx.membership_or_none is None or ctx.request.source is RequestSource.PRESS:
+    if ctx.membership_or_none is None or ctx.request.source is RequestSource.CLICK:
         return None
     items = action_items.list_action_items(
-        ctx.tx, ctx.group.id, Status.OPEN, LISTED, participant=ctx.membership.number
+        ctx.tx, ctx.group.id, ActionItemStatus.OPEN, CHAT_PAGE_SIZE, participant=ctx.membership.number
     )
-    return Reply(views.listed(items, Status.OPEN, ctx.group.id, ctx.now, None)) if items else None
+    return (
+        Reply(views.render_chat_list(items, ActionItemStatus.OPEN, ctx.group.id, ctx.now, None))
+        if items
+        else None
+    )
 
 
-def edit(ctx: CommandContext[UnitOfWork], command: Edit) -> Reply:
+def edit_action_item(ctx: CommandContext[UnitOfWork], command: EditActionItem) -> Reply:
     """Change the text of an open action item."""
-    may_change(ctx, command.action)
-    require_change(command.action.text, command.text, views.describe(command.action))
-    row = action_items.to_change(ctx.tx, command.action, ctx.now)
+    require_can_edit_open(ctx, command.action)
+    require_change(command.action.text, command.text, views.format_summary(command.action))
+    row = action_items.edit_action_item(ctx.tx, command.action, ctx.now)
     row.text = command.text
-    item = action_items.view(ctx.tx, row)
+    item = action_items.get_view(ctx.tx, row)
     audit.log_event(ctx, "action.edited", item, {"text": item.text})
-    update_page_and_reminders(ctx, item)
-    undo = make_undo_buttons(ctx, Edit, action=item.key, was=command.action.text, now=item.text)
-    return Reply(views.confirmation(Text("Changed:"), views.describe(item), *undo))
+    schedule_follow_up(ctx, item)
+    undo = make_undo_buttons(ctx, EditActionItem, action=item.key, was=command.action.text, now=item.text)
+    return Reply(views.render_confirmation(Text("Changed:"), views.format_summary(item), *undo))
 
 
-def restore_text(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def restore_text(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo an edit of an action item's text, unless the text has changed again since."""
-    item = action_items.find_anywhere(ctx.tx, before["action"])
-    if item is None or item.text != before["now"]:
+    item = action_items.find_by_key(ctx.tx, undo_data["action"])
+    if item is None or item.text != undo_data["now"]:
         raise undo_conflict_error()
-    return edit(ctx, Edit(action=item, text=before["was"]))
+    return edit_action_item(ctx, EditActionItem(action=item, text=undo_data["was"]))
 
 
-def done(ctx: CommandContext[UnitOfWork], command: Done) -> Reply:
+def complete_action_item(ctx: CommandContext[UnitOfWork], command: CompleteActionItem) -> Reply:
     """Mark an action item as done, or set the result of one that is already done."""
     item, note = command.action, command.note
-    if item.state == Status.DONE and note:
-        may_edit(ctx, item)
-        require_change(item.result, note, views.sentence(item))
+    if item.state == ActionItemStatus.DONE and note:
+        require_can_edit(ctx, item)
+        require_change(item.result, note, views.format_sentence(item))
     else:
-        may_change(ctx, item)
-    item = _end(ctx, item, Status.DONE, note)
-    notify_assignees(ctx, _note_step(ctx, "action.done", item, note=note), item)
-    add_result = () if note else (views.button(item, Text("Add result"), "action done", window="yes"),)
-    undo = views.undo(item, "action reopen")
-    return Reply(views.confirmation(Text("Done:"), views.sentence(item), *undo, *add_result, typed=note))
+        require_can_edit_open(ctx, item)
+    item = _close_item(ctx, item, ActionItemStatus.DONE, note)
+    notify_assignees(ctx, _log_status_change(ctx, "action.done", item, note=note), item)
+    add_result = (
+        () if note else (views.make_item_button(item, Text("Add result"), "action done", window="yes"),)
+    )
+    undo = views.make_item_undo_buttons(item, "action reopen")
+    return Reply(
+        views.render_confirmation(Text("Done:"), views.format_sentence(item), *undo, *add_result, note=note)
+    )
 
 
-def drop(ctx: CommandContext[UnitOfWork], command: Drop) -> Reply:
+def cancel_action_item(ctx: CommandContext[UnitOfWork], command: CancelActionItem) -> Reply:
     """Cancel an open action item and notify its assignees."""
-    may_cancel(ctx, command.action)
-    item = _end(ctx, command.action, Status.CANCELLED, command.reason)
-    notify_assignees(ctx, _note_step(ctx, "action.dropped", item, reason=command.reason), item)
-    undo = views.undo(item, "action reopen")
-    return Reply(views.confirmation(Text("Cancelled:"), views.sentence(item), *undo, typed=command.reason))
+    require_can_cancel(ctx, command.action)
+    item = _close_item(ctx, command.action, ActionItemStatus.CANCELLED, command.reason)
+    notify_assignees(ctx, _log_status_change(ctx, "action.dropped", item, reason=command.reason), item)
+    undo = views.make_item_undo_buttons(item, "action reopen")
+    return Reply(
+        views.render_confirmation(Text("Cancelled:"), views.format_sentence(item), *undo, note=command.reason)
+    )
 
 
-def reopen(ctx: CommandContext[UnitOfWork], command: Reopen) -> Reply:
+def reopen_action_item(ctx: CommandContext[UnitOfWork], command: ReopenActionItem) -> Reply:
     """Reopen a completed or cancelled action item, and retract the notices that it had ended."""
-    may_reopen(ctx, command.action)
-    row = action_items.to_change(ctx.tx, command.action, ctx.now)
-    row.state, row.result, row.ended_at, row.suspended_by = Status.OPEN, "", None, ""
-    item = action_items.view(ctx.tx, row)
+    require_can_reopen(ctx, command.action)
+    row = action_items.edit_action_item(ctx.tx, command.action, ctx.now)
+    row.state, row.result, row.ended_at, row.suspended_by = ActionItemStatus.OPEN, "", None, ""
+    item = action_items.get_view(ctx.tx, row)
     for kind in ("action.done", "action.dropped"):
-        if entry := audit.latest_of_kind(ctx.tx, item.group_id, item.short, kind):
+        if entry := audit.find_latest_of_kind(ctx.tx, item.group_id, item.short_id, kind):
             change_notices.retract_change_notice(ctx.tx, item.group_id, entry.seq, ctx.now)
-    _note_step(ctx, "action.reopened", item)
-    update_page_and_reminders(ctx, item)
-    return Reply(views.confirmation(Text("Open again:", context="done"), views.describe(item)))
+    _log_status_change(ctx, "action.reopened", item)
+    schedule_follow_up(ctx, item)
+    return Reply(views.render_confirmation(Text("Open again:", context="done"), views.format_summary(item)))
 
 
-def due(ctx: CommandContext[UnitOfWork], command: RescheduleActionItem) -> Reply:
+def reschedule_action_item(ctx: CommandContext[UnitOfWork], command: RescheduleActionItem) -> Reply:
     """Change an action item's due date, or offer some later dates if none was given."""
-    may_change(ctx, command.action)
+    require_can_edit_open(ctx, command.action)
     if command.when is None:
-        return Reply(views.later_dates(command.action, ctx.locale.zone, ctx.now))
+        return Reply(views.render_later_dates(command.action, ctx.locale.timezone, ctx.now))
     previous_due_at, due_at = (
         command.action.due_at,
-        resolve_due_date(ctx, "when", command.when, ctx.group.zone),
+        resolve_due_date(ctx, "when", command.when, ctx.group.timezone),
     )
-    require_change(previous_due_at, due_at, views.describe(command.action))
-    row = action_items.to_change(ctx.tx, command.action, ctx.now)
+    require_change(previous_due_at, due_at, views.format_summary(command.action))
+    row = action_items.edit_action_item(ctx.tx, command.action, ctx.now)
     row.due_at = due_at
-    item = action_items.view(ctx.tx, row)
+    item = action_items.get_view(ctx.tx, row)
     facts = {"from": audit_chain.format_timestamp(previous_due_at)} if previous_due_at else {}
     audit_seq = audit.log_event(
         ctx, "action.moved", item, {**facts, "to": audit_chain.format_timestamp(due_at)}
     )
     notify_assignees(ctx, audit_seq, item)
-    update_page_and_reminders(ctx, item)
+    schedule_follow_up(ctx, item)
     undo = (
-        views.undo(item, "action due", when=f"{previous_due_at:%Y-%m-%dT%H:%M}Z") if previous_due_at else ()
+        views.make_item_undo_buttons(item, "action due", when=f"{previous_due_at:%Y-%m-%dT%H:%M}Z")
+        if previous_due_at
+        else ()
     )
-    day = ShortDay(due_at, item.zone) if is_whole_day(due_at, item.zone) else ShortDateTime(due_at)
+    day = ShortDay(due_at, item.timezone) if is_end_of_day(due_at, item.timezone) else ShortDateTime(due_at)
     summary = (
-        views.describe(item) if ctx.is_undo else join_lines(Text("{day}.", day=day), views.sentence(item))
+        views.format_summary(item)
+        if ctx.is_undo
+        else join_lines(Text("{day}.", day=day), views.format_sentence(item))
     )
-    return Reply(views.confirmation(Text("New date:"), summary, *undo))
+    return Reply(views.render_confirmation(Text("New date:"), summary, *undo))
 
 
-def assign(ctx: CommandContext[UnitOfWork], command: Assign) -> Reply:
+def assign_action_item(ctx: CommandContext[UnitOfWork], command: AssignActionItem) -> Reply:
     """Replace the assignees of an open action item.
 
     If another group is named, the form for a liaison request opens instead.
     """
-    may_change(ctx, command.action)
-    if isinstance(command.who, Recipient):  # The item keeps its assignees until they close it.
-        raise _request_window(ctx, {"text": command.action.text, "who": command.who.typed})
+    require_can_edit_open(ctx, command.action)
+    if isinstance(command.who, LiaisonRecipient):  # The item keeps its assignees until they close it.
+        raise _make_liaison_form(ctx, {"text": command.action.text, "who": command.who.unique_name})
     require_current_members(command.who)
-    previous = action_items.participants(ctx.tx, command.action.id)
+    previous = action_items.list_assignee_numbers(ctx.tx, command.action.id)
     assignees = [member.number for member in command.who]
-    require_change({*previous}, {*assignees}, views.describe(command.action))
-    item = _give(ctx, command.action, assignees, "action.assigned", ctx.membership.number)
+    require_change({*previous}, {*assignees}, views.format_summary(command.action))
+    item = _set_assignees(ctx, command.action, assignees, "action.assigned", ctx.membership.number)
     # A former assignee may not take the item back, and a button's payload holds only three members.
     can_undo = can_manage(ctx, item) and len(previous) <= 3
-    undo = views.undo(item, "action assign", who=",".join(f"#{number}" for number in previous))
-    blocks = views.confirmation(Text("Assigned:"), views.describe(item), *(undo if can_undo else ()))
+    undo = views.make_item_undo_buttons(
+        item, "action assign", who=",".join(f"#{number}" for number in previous)
+    )
+    blocks = views.render_confirmation(
+        Text("Assigned:"), views.format_summary(item), *(undo if can_undo else ())
+    )
     return Reply((*blocks, *warn_about_unreached(ctx, item)))
 
 
-def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
+def decline_action_item(ctx: CommandContext[UnitOfWork], command: DeclineActionItem) -> Reply:
     """Remove the caller from an action item. If no assignee is left, it returns to its creator."""
-    may_decline(ctx, command.action)
-    was_only_assignee = len(action_items.participants(ctx.tx, command.action.id)) == 1
-    item = _give_back(ctx, command.action, ctx.membership.number)
+    require_can_decline(ctx, command.action)
+    was_only_assignee = len(action_items.list_assignee_numbers(ctx.tx, command.action.id)) == 1
+    item = _remove_assignee(ctx, command.action, ctx.membership.number)
     return Reply(
-        views.declined(item)
+        views.render_declined(item)
         if was_only_assignee
-        else views.confirmation(Text("Assigned:"), views.describe(item))
+        else views.render_confirmation(Text("Assigned:"), views.format_summary(item))
     )
 
 
-def remind(ctx: CommandContext[UnitOfWork], command: Remind) -> Reply:
+def remind_assignees(ctx: CommandContext[UnitOfWork], command: RemindAssignees) -> Reply:
     """Send the assignees of an action item an immediate reminder."""
     require_can_remind(ctx, command.action)
-    person_ids = action_items.persons(ctx.tx, command.action.id)
-    delivery_log.wake_all(ctx.tx, person_ids, ctx.now, urgent=True, repeat=command.action.key)
-    text = Text("{owners}. {text}.", owners=command.action.owners, text=views.brief(command.action))
-    return Reply((*views.confirmation(Text("Reminded:"), text), *warn_about_unreached(ctx, command.action)))
+    person_ids = action_items.list_assignee_person_ids(ctx.tx, command.action.id)
+    delivery_log.wake_planners(ctx.tx, person_ids, ctx.now, urgent=True, repeat=command.action.key)
+    text = Text(
+        "{owners}. {text}.", owners=command.action.assignee_names, text=views.shorten_text(command.action)
+    )
+    return Reply(
+        (*views.render_confirmation(Text("Reminded:"), text), *warn_about_unreached(ctx, command.action))
+    )
 
 
 # Event listeners
 
 
-def member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
+def on_member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
     """Remove a departed member from their open action items, as if they had declined them."""
     for item in action_items.list_action_items(
-        ctx.tx, ctx.group.id, Status.OPEN, 1000, participant=event.participant
+        ctx.tx, ctx.group.id, ActionItemStatus.OPEN, 1000, participant=event.participant
     ):
-        _give_back(ctx, item, event.participant)
+        _remove_assignee(ctx, item, event.participant)
 
 
-def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def on_members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Cancel the open items that removed members created, if the removal also cancels what they posted."""
-    if not event.cancels:
+    if not event.cancel_posts:
         return
     for participant in event.participants:
-        for item in action_items.added_by(ctx.tx, ctx.group.id, Status.OPEN, participant):
-            _note_step(ctx, "action.dropped", _end(ctx, item, Status.CANCELLED, ""))
+        for item in action_items.list_created_by(ctx.tx, ctx.group.id, ActionItemStatus.OPEN, participant):
+            _log_status_change(ctx, "action.dropped", _close_item(ctx, item, ActionItemStatus.CANCELLED, ""))
 
 
-def end_suspension(ctx: CommandContext[UnitOfWork], event: SuspensionEnded) -> None:
+def on_suspension_ended(ctx: CommandContext[UnitOfWork], event: SuspensionEnded) -> None:
     """Resume or cancel the action items that were suspended together with a decision."""
     for suspended in action_items.list_suspended(ctx.tx, ctx.group.id, event.decision_key):
-        item = action_items.resume(ctx.tx, suspended)
+        item = action_items.resume_action_item(ctx.tx, suspended)
         if event.cancel:
-            item = _end(ctx, item, Status.CANCELLED, "")
-            notify_assignees(ctx, _note_step(ctx, "action.dropped", item), item)
+            item = _close_item(ctx, item, ActionItemStatus.CANCELLED, "")
+            notify_assignees(ctx, _log_status_change(ctx, "action.dropped", item), item)
         else:
-            update_page_and_reminders(ctx, item)
+            schedule_follow_up(ctx, item)
 
 
 # Helpers
 
 
-def _note_step(
+def _log_status_change(
     ctx: CommandContext[UnitOfWork],
     kind: str,
-    action: ActionView,
+    item: ActionItemView,
     facts: Mapping[str, AuditValue] | None = None,
     **texts: Any,
 ) -> int:
     """Write an audit entry, inform the decision that the item follows up, and return the entry's number."""
-    audit_seq = audit.log_event(ctx, kind, action, facts, **texts)
-    if action.poll:
-        ctx.emit(ActionItemChanged(action.group_id, action.poll))
+    audit_seq = audit.log_event(ctx, kind, item, facts, **texts)
+    if item.poll_short_id:
+        ctx.emit(ActionItemChanged(item.group_id, item.poll_short_id))
     return audit_seq
 
 
-def _end(ctx: CommandContext[UnitOfWork], action: ActionView, state: Status, result: str) -> ActionView:
-    row = action_items.to_change(ctx.tx, action, ctx.now)
+def _close_item(
+    ctx: CommandContext[UnitOfWork], item: ActionItemView, state: ActionItemStatus, result: str
+) -> ActionItemView:
+    row = action_items.edit_action_item(ctx.tx, item, ctx.now)
     row.state, row.result, row.ended_at = state, result, row.ended_at or ctx.now
-    action = action_items.view(ctx.tx, row)
-    update_page_and_reminders(ctx, action)
-    return action
+    item = action_items.get_view(ctx.tx, row)
+    schedule_follow_up(ctx, item)
+    return item
 
 
-def _give_back(ctx: CommandContext[UnitOfWork], action: ActionView, number: int) -> ActionView:
+def _remove_assignee(ctx: CommandContext[UnitOfWork], item: ActionItemView, number: int) -> ActionItemView:
     """Remove one assignee. If none is left, assign the item to its creator, or else to a coordinator."""
-    tx, group_id = ctx.tx, action.group_id
-    assignees = [assignee for assignee in action_items.participants(tx, action.id) if assignee != number]
+    tx, group_id = ctx.tx, item.group_id
+    assignees = [
+        assignee for assignee in action_items.list_assignee_numbers(tx, item.id) if assignee != number
+    ]
     if not assignees:
-        creator = memberships.find_by_number(tx, group_id, action.opened_by)
+        creator = memberships.find_by_number(tx, group_id, item.created_by)
         assignees = [
             member.number
             for member in (creator, *memberships.list_coordinators(tx, group_id))
             if member is not None
         ][:1]
-    return _give(ctx, action, assignees, "action.returned", number)
+    return _set_assignees(ctx, item, assignees, "action.returned", number)
 
 
-def _give(
-    ctx: CommandContext[UnitOfWork], action: ActionView, owners: Sequence[int], kind: str, by: int
-) -> ActionView:
-    previous = action_items.participants(ctx.tx, action.id)
-    action = action_items.give(ctx.tx, action, owners, by, ctx.now)
-    audit_seq = audit.log_event(ctx, kind, action, {"from": list(previous), "to": list(owners)})
+def _set_assignees(
+    ctx: CommandContext[UnitOfWork], item: ActionItemView, assignees: Sequence[int], kind: str, actor: int
+) -> ActionItemView:
+    previous = action_items.list_assignee_numbers(ctx.tx, item.id)
+    item = action_items.set_assignees(ctx.tx, item, assignees, actor, ctx.now)
+    audit_seq = audit.log_event(ctx, kind, item, {"from": list(previous), "to": list(assignees)})
     if kind == "action.assigned" and not ctx.is_undo:
         change_notices.add_change_notice(
             ctx,
             audit_seq,
-            action.text,
-            notifications.list_person_ids(ctx.tx, action.group_id, {*previous} - {*owners}),
+            item.text,
+            notifications.list_person_ids(ctx.tx, item.group_id, {*previous} - {*assignees}),
         )
-    update_page_and_reminders(ctx, action)
-    return action
+    schedule_follow_up(ctx, item)
+    return item

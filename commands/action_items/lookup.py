@@ -8,76 +8,79 @@ from itertools import chain
 from bot.errors import CommandError, ErrorCode, invalid_argument, not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter, accept_all
-from bot.i18n import Code, Text, verbatim
+from bot.i18n import Code, Text, verbatim_text
 from bot.i18n.input_words import compile_localized, keyword_set
 from bot.models.arguments import split_list
 from bot.models.interactions import Suggestion
-from bot.parse.member_names import nobody_called, several_called
+from bot.parse.member_names import format_ambiguous_name, format_unknown_name
 from bot.parse.tokenizer import parse_id_number
 from commands.action_items import views
-from commands.action_items.commands import Owners
+from commands.action_items.commands import Assignees
 from storage import action_items, liaisons
-from storage.action_items import ActionView, Status
+from storage.action_items import ActionItemStatus, ActionItemView
 from storage.db.normalize import filter_matches, normalize_name
-from storage.liaisons import Recipient
+from storage.liaisons import LiaisonRecipient
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-SUGGESTED = 25
-_ME = keyword_set("me myself mine")
-_EVERYBODY = keyword_set("everybody everyone all us @everyone @here @channel")
-_MOST_TOGETHER = 200
+MAX_SUGGESTIONS = 25
+_SELF_WORDS = keyword_set("me myself mine")
+_EVERYONE_WORDS = keyword_set("everybody everyone all us @everyone @here @channel")
+_MAX_ASSIGNEES = 200
 """The limit on assignees of one item. Each lengthens a write transaction that votes have to wait for."""
-_MOST_AS_EVERYBODY = 20
+_MAX_SIZE_FOR_EVERYONE = 20
 """The size of the largest group in which an item can be assigned to "everyone"."""
-_AND = r"\s+(?:{and}|&)\s+"
+_AND_PATTERN = r"\s+(?:{and}|&)\s+"
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ActionView:
+def get_action_item(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> ActionItemView:
     """Return the action item that a short id such as "A-1", or the key of a button or job, refers to.
 
     Raises:
         CommandError: It does not exist in the caller's group. Jobs find the items of all groups.
     """
     if is_key:
-        item = action_items.find_anywhere(ctx.tx, typed)
+        item = action_items.find_by_key(ctx.tx, text)
     else:
-        item = action_items.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "a"))
+        item = action_items.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "a"))
     if item is not None and (ctx.group_or_none is None or item.group_id == ctx.group.id):
         return item
     if (
         not is_key
-        and typed[:1] in "qQ"
-        and (request := liaisons.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "q")))
-        and not ctx.is_outside
+        and text[:1] in "qQ"
+        and (request := liaisons.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "q")))
+        and not ctx.is_outsider
     ):
-        command = Code(f"/request show {request.short}")
+        command = Code(f"/request show {request.short_id}")
         raise not_found(
-            Text("{id} is a request between groups. To see it: {line}", id=request.short, line=command)
+            Text("{id} is a request between groups. To see it: {line}", id=request.short_id, line=command)
         )
-    reference = Text("this action") if is_key else Text("“{typed}”", typed=typed)
+    reference = Text("this action") if is_key else Text("“{typed}”", typed=text)
     raise not_found(
         Text("I cannot find {action} here. To see all: {list}", action=reference, list=Code("/action list"))
     )
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_action_items(
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest the action items whose id or text matches the input: open ones first, by due date."""
     if ctx.group_or_none is None:
         return ()
     by_status = (
-        action_items.list_action_items(ctx.tx, ctx.group.id, state, 4 * SUGGESTED) for state in Status
+        action_items.list_action_items(ctx.tx, ctx.group.id, state, 4 * MAX_SUGGESTIONS)
+        for state in ActionItemStatus
     )
     matches = filter_matches(
-        chain.from_iterable(by_status), typed, suits, lambda item: f"{item.short} {item.text}"
+        chain.from_iterable(by_status), text, is_suitable, lambda item: f"{item.short_id} {item.text}"
     )
-    return [Suggestion(item.short, views.entry(item)) for item in matches[:SUGGESTED]]
+    return [Suggestion(item.short_id, views.format_menu_label(item)) for item in matches[:MAX_SUGGESTIONS]]
 
 
 # Assignees
 
 
-def find_owners(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners:
+def resolve_assignees(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Assignees:
     """Resolve a comma-separated list of names to members.
 
     A stakeholder group stands for all its members. Former members are found only by a mention.
@@ -85,98 +88,104 @@ def find_owners(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Ow
     Raises:
         CommandError: A name is unknown or ambiguous, or the list has no members or too many.
     """
-    assignees = {member.number: member for name in split_list(typed) for member in _named(ctx, name)}
+    assignees = {member.number: member for name in split_list(text) for member in _resolve_name(ctx, name)}
     if not assignees:
         raise invalid_argument("who", Text("Nobody is in this stakeholder group. Name somebody."))
-    if len(assignees) > _MOST_TOGETHER:
+    if len(assignees) > _MAX_ASSIGNEES:
         raise invalid_argument(
-            "who", Text("An action has {most} people at most. Name who does it.", most=_MOST_TOGETHER)
+            "who", Text("An action has {most} people at most. Name who does it.", most=_MAX_ASSIGNEES)
         )
     return tuple(assignees.values())
 
 
-def find_owners_or_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Owners | Recipient:
+def resolve_assignees_or_group(
+    ctx: CommandContext[UnitOfWork], text: str, is_key: bool
+) -> Assignees | LiaisonRecipient:
     """Resolve the input to members or, if no member matches, to another group.
 
     Raises:
         CommandError: It matches neither, or is ambiguous.
     """
     try:
-        return find_owners(ctx, typed, is_key)
+        return resolve_assignees(ctx, text, is_key)
     except CommandError as nobody:
-        if nobody.why is not ErrorCode.NOT_FOUND or typed.startswith(("@", "#")):
+        if nobody.code is not ErrorCode.NOT_FOUND or text.startswith(("@", "#")):
             raise
         try:
-            recipient: Recipient = ctx.registry.entities["receiver"].find(ctx, typed, is_key)
+            recipient: LiaisonRecipient = ctx.registry.entities["receiver"].get(ctx, text, is_key)
         except CommandError as no_group:
-            if no_group.why is not ErrorCode.NOT_FOUND:
+            if no_group.code is not ErrorCode.NOT_FOUND:
                 raise
             hint = Text("A group without a public page is found only by people who are in it.")
             raise not_found(
                 Text("{said} {sentence}", said=nobody.text, sentence=hint)
-                if " " in typed and "," not in typed
+                if " " in text and "," not in text
                 else nobody.text
             ) from no_group
         return recipient
 
 
-def as_typed(who: Owners | Recipient) -> str:
+def format_assignees(assignees: Assignees | LiaisonRecipient) -> str:
     """Format assignees or a group as they would be typed in a command, such as "#3, #7"."""
-    return who.typed if isinstance(who, Recipient) else ", ".join(f"#{member.number}" for member in who)
+    return (
+        assignees.unique_name
+        if isinstance(assignees, LiaisonRecipient)
+        else ", ".join(f"#{member.number}" for member in assignees)
+    )
 
 
-def suggest_owners_or_group(
-    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+def suggest_assignees_or_group(
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest assignees and, once the input is not empty, other groups."""
-    other_groups = ctx.registry.entities["receiver"].suggest(ctx, typed, accept_all) if typed else ()
-    return [*suggest_owners(ctx, typed, suits), *other_groups][:SUGGESTED]
+    other_groups = ctx.registry.entities["receiver"].suggest(ctx, text, accept_all) if text else ()
+    return [*suggest_assignees(ctx, text, is_suitable), *other_groups][:MAX_SUGGESTIONS]
 
 
-def _named(ctx: CommandContext[UnitOfWork], name: str) -> Owners:
+def _resolve_name(ctx: CommandContext[UnitOfWork], name: str) -> Assignees:
     tx, group = ctx.tx, ctx.group
-    if normalize_name(name) in _ME and ctx.membership_or_none is not None:
-        rows = ctx.tx.find_named(group.id, f"#{ctx.membership.number}", None)
+    if normalize_name(name) in _SELF_WORDS and ctx.membership_or_none is not None:
+        rows = ctx.tx.list_matching_people(group.id, f"#{ctx.membership.number}", None)
     else:
-        mention = ctx.request.known.mentions.get(name)
-        rows = ctx.tx.find_named(group.id, name, mention, member=True)
+        mention = ctx.request.platform_info.mentions.get(name)
+        rows = ctx.tx.list_matching_people(group.id, name, mention, members_only=True)
     if len(rows) > 1:
-        raise invalid_argument("who", several_called(ctx, name, rows))
+        raise invalid_argument("who", format_ambiguous_name(ctx, name, rows))
     if not rows:
-        return _members(ctx, name)
+        return _resolve_collective_name(ctx, name)
     (row,) = rows
-    if row.seat_id is not None:
-        member = memberships.find_member(tx, row.seat_id)
+    if row.membership_id is not None:
+        member = memberships.find_member(tx, row.membership_id)
     else:
         member = memberships.find_latest(tx, group.id, row.person_id) if row.person_id else None
     if member is None:
         display_name = (
-            ctx.request.known.called(row.account) if row.account and not row.person_id else row.name
+            ctx.request.platform_info.get_display_name(row.account)
+            if row.account and not row.person_id
+            else row.name
         )
         raise not_found(Text("{name} is not a member of {group}.", name=display_name, group=group.name))
     return (member,)
 
 
-def _members(ctx: CommandContext[UnitOfWork], name: str) -> Owners:
+def _resolve_collective_name(ctx: CommandContext[UnitOfWork], name: str) -> Assignees:
     """Resolve a name that is not one member's: a stakeholder group, "everyone", or "Ana and Ben"."""
-    if normalize_name(name) in _EVERYBODY:
-        raise _whether_everybody(ctx)
+    if normalize_name(name) in _EVERYONE_WORDS:
+        raise _make_everyone_error(ctx)
     try:
-        stakeholder = ctx.registry.entities["stakeholder"].find(ctx, name, False)
+        stakeholder = ctx.registry.entities["stakeholder"].get(ctx, name, False)
     except CommandError as unknown:
-        if len(names := compile_localized(_AND).split(name)) > 1:
-            return tuple(member for part in names for member in _named(ctx, part))
-        raise not_found(nobody_called(ctx, name)) from unknown
-    return tuple(memberships.speaking_for(ctx.tx, ctx.group.id, stakeholder.id))
+        if len(names := compile_localized(_AND_PATTERN).split(name)) > 1:
+            return tuple(member for part in names for member in _resolve_name(ctx, part))
+        raise not_found(format_unknown_name(ctx, name)) from unknown
+    return tuple(memberships.list_in_stakeholder_group(ctx.tx, ctx.group.id, stakeholder.id))
 
 
-def _whether_everybody(ctx: CommandContext[UnitOfWork]) -> CommandError:
+def _make_everyone_error(ctx: CommandContext[UnitOfWork]) -> CommandError:
     """Build the error that asks whether all members are really meant, since such items tend to be neglected."""
-    if memberships.count_members(ctx.tx, ctx.group.id) > _MOST_AS_EVERYBODY:
+    if memberships.count_members(ctx.tx, ctx.group.id) > _MAX_SIZE_FOR_EVERYONE:
         return invalid_argument("who", Text("The group is too large to share one action. Name who does it."))
-    members = [
-        member.number for member in memberships.list_current(ctx.tx, ctx.group.id) if member.is_present
-    ]
+    members = [member.number for member in memberships.list_current(ctx.tx, ctx.group.id) if member.is_active]
     everyone_choice = Text("All {n} members", n=len(members)), ", ".join(f"#{number}" for number in members)
     return invalid_argument(
         "who",
@@ -186,17 +195,17 @@ def _whether_everybody(ctx: CommandContext[UnitOfWork]) -> CommandError:
     )
 
 
-def suggest_owners(
-    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+def suggest_assignees(
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest completions for the last name in a comma-separated list, keeping the earlier names."""
     if ctx.group_or_none is None:
         return ()
-    before, comma, last = typed.rpartition(",")
+    before, comma, last = text.rpartition(",")
     prefix = f"{before}, " if comma else ""
     names = ["me"] if normalize_name(last) in "me" else []
-    names += people.find_like(ctx.tx, ctx.group.id, last.strip(), SUGGESTED)
-    suggestions = [Suggestion(prefix + name, verbatim(prefix + name)) for name in names]
+    names += people.suggest_member_names(ctx.tx, ctx.group.id, last.strip(), MAX_SUGGESTIONS)
+    suggestions = [Suggestion(prefix + name, verbatim_text(prefix + name)) for name in names]
     if not comma:
-        suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, typed, accept_all)
-    return [suggestion for suggestion in suggestions if len(suggestion.value) <= 100][:SUGGESTED]
+        suggestions += ctx.registry.entities["stakeholder"].suggest(ctx, text, accept_all)
+    return [suggestion for suggestion in suggestions if len(suggestion.value) <= 100][:MAX_SUGGESTIONS]

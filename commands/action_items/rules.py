@@ -7,12 +7,12 @@ from typing import Final
 
 DAY: Final = timedelta(days=1)
 WEEK: Final = timedelta(days=7)
-NEAR: Final = timedelta(days=4)
+INBOX_HORIZON: Final = timedelta(days=4)
 """Items that are due or were assigned within this time are in the inbox. It spans a weekend."""
 
 
-def next_reminder(due: datetime, after: datetime) -> datetime:
+def get_next_reminder_time(due_at: datetime, after: datetime) -> datetime:
     """Return the time of the next overdue reminder: the due time, and then weekly."""
-    if after < due:
-        return due
-    return due + ((after - due) // WEEK + 1) * WEEK
+    if after < due_at:
+        return due_at
+    return due_at + ((after - due_at) // WEEK + 1) * WEEK

@@ -9,129 +9,153 @@ from bot.blocks import Block, Heading
 from bot.framework.context import CommandContext
 from bot.framework.feature import RelatedDetails
 from bot.framework.summaries import MeetingOutput, MinutesLine, StakeholderShare, SummaryContext, SummaryItem
-from bot.i18n import Text, verbatim
-from bot.i18n.catalog import translate
+from bot.i18n import Text, verbatim_text
+from bot.i18n.catalog import translate_text
 from bot.models.calendar_event import CalendarEvent
 from bot.parse.tokenizer import parse_id_number
 from bot.rendering.phrases import list_with_overflow
 from commands.action_items import views
 from commands.action_items.rules import WEEK
 from storage import action_items
-from storage.action_items import Status
+from storage.action_items import ActionItemStatus
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MOST_COUNTED = 1000
+MAX_COUNTED = 1000
 """The number of open items that are counted for the group's web page."""
-_LATE = Text("Late actions")
+_OVERDUE_TITLE = Text("Late actions")
 MAX_OVERDUE_NAMED = 10
 """The number of overdue items that a digest or an agenda item names."""
 MAX_FOLLOW_UPS = 50
-SHOWN = 100
+MAX_SUMMARY_ITEMS = 100
 """The number of open items that are read for the pinned card or an agenda."""
-_LAST = datetime.max.replace(tzinfo=UTC)
+_NO_DUE_DATE = datetime.max.replace(tzinfo=UTC)
 """A sort key that puts items without a due date last."""
-TAKEN_BACK = timedelta(hours=1)
+MISTAKE_PERIOD = timedelta(hours=1)
 """An item that is cancelled within this time was added by mistake, and is left out of the minutes."""
 
 
-def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_long_overdue(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the action items that are at least a week overdue, for a coordinator's digest.
 
     The coordinator's own items are left out, because they are in the inbox already.
     """
-    if context.coordinates:
+    if context.is_coordinator:
         for item in action_items.list_overdue(
-            context.tx, context.group.id, Status.OPEN, context.now - WEEK, MAX_OVERDUE_NAMED
+            context.tx, context.group.id, ActionItemStatus.OPEN, context.now - WEEK, MAX_OVERDUE_NAMED
         ):
             assert item.due_at is not None
-            if context.person not in action_items.persons(context.tx, item.id):
+            if context.person_id not in action_items.list_assignee_person_ids(context.tx, item.id):
                 yield SummaryItem(
                     item.due_at,
-                    views.week_late(item, context.now),
-                    views.care_buttons(item),
-                    urgent=True,
+                    views.format_long_overdue(item, context.now),
+                    views.make_overdue_buttons(item),
+                    is_urgent=True,
                 )
 
 
-def work(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_pinned_card_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a pinned-card line for each open action item. Overdue items are marked as urgent."""
-    for item in action_items.list_action_items(context.tx, context.group.id, Status.OPEN, SHOWN):
-        is_overdue = item.is_late(context.now)
-        yield SummaryItem(item.due_at or _LAST, views.on_page(item, late=is_overdue), urgent=is_overdue)
+    for item in action_items.list_action_items(
+        context.tx, context.group.id, ActionItemStatus.OPEN, MAX_SUMMARY_ITEMS
+    ):
+        is_overdue = item.is_overdue(context.now)
+        yield SummaryItem(
+            item.due_at or _NO_DUE_DATE,
+            views.format_pinned_line(item, is_overdue=is_overdue),
+            is_urgent=is_overdue,
+        )
 
 
-def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield one agenda item that covers all overdue action items, if there are any."""
-    overdue = action_items.list_overdue(context.tx, context.group.id, Status.OPEN, context.now, SHOWN)
+    overdue = action_items.list_overdue(
+        context.tx, context.group.id, ActionItemStatus.OPEN, context.now, MAX_SUMMARY_ITEMS
+    )
     if not overdue:
         return
-    title, text = views.brief(overdue[0]), Text("Late, {owners}", owners=overdue[0].owners)
+    title, text = views.shorten_text(overdue[0]), Text("Late, {owners}", owners=overdue[0].assignee_names)
     if len(overdue) > 1:
         lines = [
-            Text("{text} ({owners})", text=views.brief(overdue_item), owners=overdue_item.owners)
+            Text(
+                "{text} ({owners})", text=views.shorten_text(overdue_item), owners=overdue_item.assignee_names
+            )
             for overdue_item in overdue
         ]
-        title = translate(_LATE.source, context.group.language)
+        title = translate_text(_OVERDUE_TITLE.source, context.group.language)
         text = Text("{names}.", names=list_with_overflow(lines, MAX_OVERDUE_NAMED))
     yield SummaryItem(
         context.now,
         text,
         title=title,
-        about=" ".join(overdue_item.short for overdue_item in overdue[:MAX_OVERDUE_NAMED]),
+        agenda_ids=" ".join(overdue_item.short_id for overdue_item in overdue[:MAX_OVERDUE_NAMED]),
     )
 
 
-def minutes_of_added(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+def make_added_minutes_line(
+    tx: UnitOfWork, group_id: int, short_id: str, actor_name: str
+) -> MinutesLine | None:
     """Build the minutes line for a new action item, or return None if it was cancelled soon after."""
-    item = action_items.by_number(tx, group_id, parse_id_number(short, "a"))
-    if item is None or (item.state == Status.CANCELLED and item.changed_at - item.opened_at < TAKEN_BACK):
+    item = action_items.find_by_number(tx, group_id, parse_id_number(short_id, "a"))
+    if item is None or (
+        item.state == ActionItemStatus.CANCELLED and item.changed_at - item.created_at < MISTAKE_PERIOD
+    ):
         return None
-    return MinutesLine(views.was_added(item), short, MeetingOutput.ACTION)
+    return MinutesLine(views.format_added_for_minutes(item), short_id, MeetingOutput.ACTION_ITEM)
 
 
-def minutes_of_done(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+def make_done_minutes_line(
+    tx: UnitOfWork, group_id: int, short_id: str, actor_name: str
+) -> MinutesLine | None:
     """Build the minutes line for a completed action item, or return None if it is no longer done."""
-    item = action_items.by_number(tx, group_id, parse_id_number(short, "a"))
-    return MinutesLine(views.was_done(item, name), short) if item and item.state == Status.DONE else None
+    item = action_items.find_by_number(tx, group_id, parse_id_number(short_id, "a"))
+    return (
+        MinutesLine(views.format_done_for_minutes(item, actor_name), short_id)
+        if item and item.state == ActionItemStatus.DONE
+        else None
+    )
 
 
-def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
+def list_stakeholder_shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
     """Yield each stakeholder group's number of action items that are open or were closed in the period."""
     counts = dict(
-        action_items.shares(context.tx, context.group.id, Status.OPEN, context.since, context.until)
+        action_items.count_by_stakeholder(
+            context.tx, context.group.id, ActionItemStatus.OPEN, context.since, context.until
+        )
     )
     if counts:
         yield StakeholderShare(Text("Actions"), counts)
 
 
-def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
+def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
     """Yield a calendar event for each action item that is due after `since`."""
-    for item in action_items.dated(tx, group_id, since):
+    for item in action_items.list_due_after(tx, group_id, since):
         assert item.due_at is not None
         yield CalendarEvent(
             uid=item.key,
             sequence=item.sequence,
-            title=verbatim(item.text),
-            starts=item.due_at,
-            changed=item.changed_at,
-            began=item.opened_at,
-            about=verbatim(item.owners),
-            cancelled=item.state == Status.CANCELLED,
-            people=tuple(item.owners.split(", ")),
+            title=verbatim_text(item.text),
+            starts_at=item.due_at,
+            updated_at=item.changed_at,
+            created_at=item.created_at,
+            description=verbatim_text(item.assignee_names),
+            is_canceled=item.state == ActionItemStatus.CANCELLED,
+            attendee_names=tuple(item.assignee_names.split(", ")),
         )
 
 
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def render_group_page_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Render the open action items for the group's web page, earliest due date first."""
-    items = action_items.list_action_items(ctx.tx, ctx.group.id, Status.OPEN, MOST_COUNTED, since=ctx.begins)
-    return views.who_does_what(items, ctx.now)
+    items = action_items.list_action_items(
+        ctx.tx, ctx.group.id, ActionItemStatus.OPEN, MAX_COUNTED, since=ctx.visible_since
+    )
+    return views.render_overview(items, ctx.now)
 
 
-def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+def render_poll_follow_ups(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """Render the action items that follow up a closed poll, for that poll's web page."""
     if not ctx.is_page or poll.ended_at is None:
         return RelatedDetails()
-    items = action_items.following(ctx.tx, poll.group_id, poll.short, MAX_FOLLOW_UPS)
-    entries = [views.entry_on_page(item, ctx.now) for item in items]
-    return RelatedDetails(first=(Heading(Text("Who does what")), *entries) if entries else ())
+    items = action_items.list_for_poll(ctx.tx, poll.group_id, poll.short_id, MAX_FOLLOW_UPS)
+    entries = [views.make_list_item(item, ctx.now) for item in items]
+    return RelatedDetails(leading_blocks=(Heading(Text("Who does what")), *entries) if entries else ())

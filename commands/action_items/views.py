@@ -24,192 +24,206 @@ from bot.dates.timezones import get_timezone
 from bot.framework.buttons import make_inverse_buttons
 from bot.framework.email_updates import link_title
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Code, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim
+from bot.i18n import Bold, Code, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
 from bot.rendering.delivery_log import MAX_NAMES
 from bot.rendering.phrases import (
+    format_saved_notice,
     join_lines,
     list_with_overflow,
     name_or_erased,
-    saved,
     with_group_name,
     with_label,
 )
 from commands.action_items.rules import DAY, WEEK
-from storage.action_items import ActionView, AssignedAction, Status
+from storage.action_items import ActionItemStatus, ActionItemView, AssignedActionItem
 from storage.meetings.meetings import Meeting
 
-_BRIEF = 100
+_MAX_SHORT_TEXT_LENGTH = 100
 """The length to which texts are cut in lists. An item's text may be a whole chat message."""
 
 
-def brief(action: ActionView) -> str:
+def shorten_text(item: ActionItemView) -> str:
     """Return an action item's text on one line, cut to 100 characters and without a final full stop."""
-    text = " ".join(action.text.split())
-    return (text if len(text) <= _BRIEF else text[:_BRIEF].rstrip() + "…").rstrip(".")
+    text = " ".join(item.text.split())
+    return (
+        text if len(text) <= _MAX_SHORT_TEXT_LENGTH else text[:_MAX_SHORT_TEXT_LENGTH].rstrip() + "…"
+    ).rstrip(".")
 
 
-def entry(action: ActionView) -> LazyText:
+def format_menu_label(item: ActionItemView) -> LazyText:
     """Format an action item's short id and text for a menu or a suggestion."""
-    return Text("{action} {text}", action=action.short, text=brief(action))
+    return Text("{action} {text}", action=item.short_id, text=shorten_text(item))
 
 
-def sentence(action: ActionView) -> LazyText:
+def format_sentence(item: ActionItemView) -> LazyText:
     """Format an action item's shortened text as a sentence."""
-    return Text("{text}.", text=brief(action))
+    return Text("{text}.", text=shorten_text(item))
 
 
-def _status(action: ActionView) -> LazyText:
+def _format_status(item: ActionItemView) -> LazyText:
     """Format the assignees with the due date, or with the day on which the item was closed."""
-    assignees, ended_on = action.owners, ShortDay(action.ended_at or action.changed_at)
-    match Status(action.state):
-        case Status.DONE:
+    assignees, ended_on = item.assignee_names, ShortDay(item.ended_at or item.changed_at)
+    match ActionItemStatus(item.state):
+        case ActionItemStatus.DONE:
             return Text("{owners}. Done {day}.", owners=assignees, day=ended_on)
-        case Status.CANCELLED:
+        case ActionItemStatus.CANCELLED:
             return Text("{owners}. Cancelled {day}.", owners=assignees, day=ended_on)
-        case Status.OPEN if action.due_at is None:
+        case ActionItemStatus.OPEN if item.due_at is None:
             return Text("{owners}, no date.", owners=assignees)
-        case Status.OPEN:
-            return Text("{owners}, due {due}.", owners=assignees, due=DueDate(action.due_at, action.zone))
+        case ActionItemStatus.OPEN:
+            return Text("{owners}, due {due}.", owners=assignees, due=DueDate(item.due_at, item.timezone))
 
 
-def describe(action: ActionView) -> LazyText:
+def format_summary(item: ActionItemView) -> LazyText:
     """Format an action item's text, assignees and due date or status as one line."""
-    return Text("{text}. {stands}", text=brief(action), stands=_status(action))
+    return Text("{text}. {stands}", text=shorten_text(item), stands=_format_status(item))
 
 
 # Buttons
 
 
-def button(action: ActionView, label: LazyText, path: str, **chosen: str) -> Button:
+def make_item_button(item: ActionItemView, label: LazyText, path: str, **arguments: str) -> Button:
     """Build a button that runs a command on this action item. Missing arguments are asked for."""
-    return make_button(label, path, action.group_id, action=action.key, **chosen)
+    return make_button(label, path, item.group_id, action=item.key, **arguments)
 
 
-def undo(action: ActionView, path: str, **chosen: str) -> tuple[Button, ...]:
+def make_item_undo_buttons(item: ActionItemView, path: str, **arguments: str) -> tuple[Button, ...]:
     """Build an Undo button that runs the inverse command `path` on this action item."""
-    return make_inverse_buttons(path, *button(action, Text(""), path, **chosen).values)
+    return make_inverse_buttons(path, *make_item_button(item, Text(""), path, **arguments).values)
 
 
-def _mark_as_done(action: ActionView) -> Button:
-    return button(action, Text("Mark as done"), "action done")
+def _make_done_button(item: ActionItemView) -> Button:
+    return make_item_button(item, Text("Mark as done"), "action done")
 
 
-def _more_time(action: ActionView) -> Button:
-    return button(action, Text("More time"), "action due")
+def _make_more_time_button(item: ActionItemView) -> Button:
+    return make_item_button(item, Text("More time"), "action due")
 
 
-def _pick_date(action: ActionView, label: LazyText) -> Button:
-    return button(action, label, "action due", window="yes")
+def _make_date_button(item: ActionItemView, label: LazyText) -> Button:
+    return make_item_button(item, label, "action due", window="yes")
 
 
-def reopen(action: ActionView) -> Button:
+def make_reopen_button(item: ActionItemView) -> Button:
     """Build the button that reopens a completed or cancelled action item."""
-    return button(action, Text("Open again"), "action reopen")
+    return make_item_button(item, Text("Open again"), "action reopen")
 
 
-def instead_of_undo(action: ActionView) -> Button:
+def make_undo_fallback_button(item: ActionItemView) -> Button:
     """Build the button offered when Undo has expired: reopen a closed item, or show an open one."""
-    return reopen(action) if action.ended_at else button(action, Text("Details"), "action show")
+    return (
+        make_reopen_button(item) if item.ended_at else make_item_button(item, Text("Details"), "action show")
+    )
 
 
-def back_to(meeting: Meeting) -> Button:
+def make_meeting_button(meeting: Meeting) -> Button:
     """Build the button that returns to the meeting during which an item was added."""
     return make_button(Text("Open meeting"), "meeting show", meeting.group_id, meeting=meeting.key)
 
 
 # Lists
 
-_TITLES = {
-    Status.OPEN: Text("Open actions"),
-    Status.DONE: Text("Done actions"),
-    Status.CANCELLED: Text("Cancelled actions"),
+_LIST_TITLES = {
+    ActionItemStatus.OPEN: Text("Open actions"),
+    ActionItemStatus.DONE: Text("Done actions"),
+    ActionItemStatus.CANCELLED: Text("Cancelled actions"),
 }
-FIRST = 5
+MAX_ON_GROUP_PAGE = 5
 """The number of action items that the group's web page shows."""
 
 
-def on_page(action: ActionView, *, late: bool) -> LazyText:
+def format_pinned_line(item: ActionItemView, *, is_overdue: bool) -> LazyText:
     """Format an action item for the pinned card. Overdue items have their own heading, and show no date."""
-    if late or action.due_at is None:
-        return Text("{text}. {owners}", text=brief(action), owners=action.owners)
-    due = DueDate(action.due_at, action.zone)
-    return Text("{text}. {owners}, {due}", text=brief(action), owners=action.owners, due=due)
+    if is_overdue or item.due_at is None:
+        return Text("{text}. {owners}", text=shorten_text(item), owners=item.assignee_names)
+    due = DueDate(item.due_at, item.timezone)
+    return Text("{text}. {owners}, {due}", text=shorten_text(item), owners=item.assignee_names, due=due)
 
 
-def _line(action: ActionView, at: datetime) -> LazyText:
-    when = action.ended_at or action.due_at
-    text, assignees = brief(action), action.owners
+def _format_list_line(item: ActionItemView, now: datetime) -> LazyText:
+    when = item.ended_at or item.due_at
+    text, assignees = shorten_text(item), item.assignee_names
     if when is None:
         return Text("{text}. {owners}", text=text, owners=assignees)
-    line = Text("{text}. {owners}, {due}", text=text, owners=assignees, due=DueDate(when, action.zone))
-    return with_label(Text("Late:"), line) if action.is_late(at) else line
+    line = Text("{text}. {owners}, {due}", text=text, owners=assignees, due=DueDate(when, item.timezone))
+    return with_label(Text("Late:"), line) if item.is_overdue(now) else line
 
 
-def _opens_one(actions: Sequence[ActionView]) -> Select:
-    options = ((entry(item), item.key) for item in actions)
-    return make_select(
-        Text("Done, more time, reassign"), "action show", actions[0].group_id, "action", options
-    )
+def _make_item_menu(items: Sequence[ActionItemView]) -> Select:
+    options = ((format_menu_label(item), item.key) for item in items)
+    return make_select(Text("Done, more time, reassign"), "action show", items[0].group_id, "action", options)
 
 
-def listed(
-    actions: Sequence[ActionView], state: Status, group_id: int, at: datetime, following: Button | None
+def render_chat_list(
+    items: Sequence[ActionItemView],
+    status: ActionItemStatus,
+    group_id: int,
+    now: datetime,
+    next_page: Button | None,
 ) -> tuple[Block, ...]:
     """Render a list of action items for chat, with a menu to open one and a button to add one."""
     add = make_button(Text("Add action"), "action add", group_id)
-    buttons = ButtonRow((following, add) if following else (add,))
-    if not actions:
-        empty_text = Text("No open actions.") if state is Status.OPEN else Text("There are no such actions.")
+    buttons = ButtonRow((next_page, add) if next_page else (add,))
+    if not items:
+        empty_text = (
+            Text("No open actions.")
+            if status is ActionItemStatus.OPEN
+            else Text("There are no such actions.")
+        )
         return Paragraph(empty_text), buttons
-    lines = join_lines(*(_line(item, at) for item in actions))
-    return Heading(_TITLES[state]), Paragraph(lines), _opens_one(actions), buttons
+    lines = join_lines(*(_format_list_line(item, now) for item in items))
+    return Heading(_LIST_TITLES[status]), Paragraph(lines), _make_item_menu(items), buttons
 
 
-def entry_on_page(action: ActionView, at: datetime) -> ListItem:
+def make_list_item(item: ActionItemView, now: datetime) -> ListItem:
     """Build an action item's entry for a list on a web page."""
-    when, assignees = action.ended_at or action.due_at, action.owners
-    text: LazyText = verbatim(assignees)
-    if action.is_late(at) and when is not None:
-        text = with_label(Text("Late since {day}:", day=ShortDay(when, action.zone)), assignees)
-    elif action.ended_at is not None:
-        text = _status(action)
+    when, assignees = item.ended_at or item.due_at, item.assignee_names
+    text: LazyText = verbatim_text(assignees)
+    if item.is_overdue(now) and when is not None:
+        text = with_label(Text("Late since {day}:", day=ShortDay(when, item.timezone)), assignees)
+    elif item.ended_at is not None:
+        text = _format_status(item)
     elif when is not None:
-        text = with_label(Text("By {day}:", day=ShortDay(when, action.zone)), assignees)
-    return ListItem(action.short, verbatim(brief(action)), text, action.opened_at, kind=Text("Action"))
+        text = with_label(Text("By {day}:", day=ShortDay(when, item.timezone)), assignees)
+    return ListItem(
+        item.short_id, verbatim_text(shorten_text(item)), text, item.created_at, type_label=Text("Action")
+    )
 
 
-def page(
-    actions: Sequence[ActionView], state: Status, at: datetime, following: Button | None
+def render_web_list(
+    items: Sequence[ActionItemView], status: ActionItemStatus, now: datetime, next_page: Button | None
 ) -> tuple[Block, ...]:
     """Render a list of action items for the web, with links to the lists for the other statuses."""
     other_lists = tuple(
         Button(title, "action list", (("state", other),))
-        for other, title in _TITLES.items()
-        if other != state
+        for other, title in _LIST_TITLES.items()
+        if other != status
     )
     empty_list = (Paragraph(Text("There are no such actions.")),)
     return (
-        Heading(_TITLES[state]),
-        *([entry_on_page(item, at) for item in actions] or empty_list),
-        ButtonRow((*((following,) if following else ()), *other_lists)),
+        Heading(_LIST_TITLES[status]),
+        *([make_list_item(item, now) for item in items] or empty_list),
+        ButtonRow((*((next_page,) if next_page else ()), *other_lists)),
     )
 
 
-def who_does_what(actions: Sequence[ActionView], at: datetime) -> Iterable[Block]:
+def render_overview(items: Sequence[ActionItemView], now: datetime) -> Iterable[Block]:
     """Render the first few open action items for the group's web page, with a link to any others."""
-    if not actions:
+    if not items:
         return
     yield Heading(Text("Who does what"))
-    yield from (entry_on_page(item, at) for item in actions[:FIRST])
-    if len(actions) > FIRST:
-        label = Plural("All {n} open actions", "All {n} open actions", n=len(actions))
+    yield from (make_list_item(item, now) for item in items[:MAX_ON_GROUP_PAGE])
+    if len(items) > MAX_ON_GROUP_PAGE:
+        label = Plural("All {n} open actions", "All {n} open actions", n=len(items))
         yield ButtonRow((Button(label, "action list"),))
 
 
 # Details
 
 
-def shown(action: ActionView, *, changes: bool, cancels: bool, public: bool = False) -> tuple[Block, ...]:
+def render_details(
+    item: ActionItemView, *, can_edit: bool, can_cancel: bool, is_public: bool = False
+) -> tuple[Block, ...]:
     """Render an action item's details, with the buttons that the viewer may use.
 
     Args:
@@ -219,66 +233,70 @@ def shown(action: ActionView, *, changes: bool, cancels: bool, public: bool = Fa
         is_public: Whether the viewer is outside the group. The link to the source message is then hidden.
     """
     facts = (
-        (Text("Result"), action.result),
-        (Text("Label"), action.line),
-        (Text("Message"), "" if public else action.link),
+        (Text("Result"), item.result),
+        (Text("Label"), item.label),
+        (Text("Message"), "" if is_public else item.link),
     )
-    rows = tuple((label, verbatim(value)) for label, value in facts if value)
-    if action.poll:
-        rows += ((Text("Follow-up of"), Text("{poll}", poll=Code(action.poll))),)
+    rows = tuple((label, verbatim_text(value)) for label, value in facts if value)
+    if item.poll_short_id:
+        rows += ((Text("Follow-up of"), Text("{poll}", poll=Code(item.poll_short_id))),)
     blocks = (
-        Paragraph(Text("{text}", text=Bold(action.text))),
-        Paragraph(_status(action)),
+        Paragraph(Text("{text}", text=Bold(item.text))),
+        Paragraph(_format_status(item)),
         *((FieldList(rows),) if rows else ()),
     )
-    if not changes:
-        return blocks if public else (*blocks, Footnote(who_can_change(action)))
-    if action.ended_at is not None:
-        return *blocks, ButtonRow((reopen(action),))
+    if not can_edit:
+        return blocks if is_public else (*blocks, Footnote(format_edit_restriction(item)))
+    if item.ended_at is not None:
+        return *blocks, ButtonRow((make_reopen_button(item),))
     buttons = (
-        _mark_as_done(action),
-        _more_time(action),
-        button(action, Text("Reassign"), "action assign"),
-        button(action, Text("Edit"), "action edit"),
-        *((button(action, Text("Cancel action"), "action drop"),) if cancels else ()),
+        _make_done_button(item),
+        _make_more_time_button(item),
+        make_item_button(item, Text("Reassign"), "action assign"),
+        make_item_button(item, Text("Edit"), "action edit"),
+        *((make_item_button(item, Text("Cancel action"), "action drop"),) if can_cancel else ()),
     )
     return *blocks, ButtonRow(buttons)
 
 
-def who_can_change(action: ActionView) -> LazyText:
+def format_edit_restriction(item: ActionItemView) -> LazyText:
     """Format the sentence that names who may change an action item."""
-    names = ", ".join(dict.fromkeys((*action.owners.split(", "), action.adder)))
+    names = ", ".join(dict.fromkeys((*item.assignee_names.split(", "), item.creator_name)))
     return Text("Only {names} or a facilitator can change this.", names=names)
 
 
-def later_dates(action: ActionView, zone: str, at: datetime) -> tuple[Block, ...]:
+def render_later_dates(item: ActionItemView, timezone: str, now: datetime) -> tuple[Block, ...]:
     """Render buttons that extend the due date, counted from now if it has passed or is not set."""
-    start = max(action.due_at or at, at).astimezone(get_timezone(zone))
+    start = max(item.due_at or now, now).astimezone(get_timezone(timezone))
     extensions = ((Text("1 day"), DAY), (Text("3 days"), 3 * DAY), (Text("1 week"), WEEK))
     dates = [
-        button(action, label, "action due", when=f"{start + extension:%Y-%m-%d}")
+        make_item_button(item, label, "action due", when=f"{start + extension:%Y-%m-%d}")
         for label, extension in extensions
     ]
-    other = _pick_date(action, Text("Other date"))
+    other = _make_date_button(item, Text("Other date"))
     return Paragraph(Text("How much more time?")), ButtonRow((*dates, other))
 
 
 # Confirmations
 
 
-def confirmation(word: LazyText, text: LazyText, *buttons: Button, typed: str = "") -> tuple[Block, ...]:
+def render_confirmation(
+    label: LazyText, text: LazyText, *buttons: Button, note: str = ""
+) -> tuple[Block, ...]:
     """Render a confirmation such as "Done: Book the room.", followed by the caller's note and buttons."""
-    saved_note = (Paragraph(saved(typed)),) if typed else ()
-    return StatusLine(word, text), *saved_note, *((ButtonRow(buttons),) if buttons else ())
+    saved_note = (Paragraph(format_saved_notice(note)),) if note else ()
+    return StatusLine(label, text), *saved_note, *((ButtonRow(buttons),) if buttons else ())
 
 
-def added(action: ActionView) -> tuple[Block, ...]:
+def render_added(item: ActionItemView) -> tuple[Block, ...]:
     """Render the confirmation of a new action item, with buttons to undo it and to edit or date it."""
-    if action.due_at is None:
-        change = _pick_date(action, Text("Set date"))
+    if item.due_at is None:
+        change = _make_date_button(item, Text("Set date"))
     else:
-        change = button(action, Text("Edit"), "action edit")
-    return confirmation(Text("Added:"), describe(action), *undo(action, "action drop"), change)
+        change = make_item_button(item, Text("Edit"), "action edit")
+    return render_confirmation(
+        Text("Added:"), format_summary(item), *make_item_undo_buttons(item, "action drop"), change
+    )
 
 
 def render_unreached(
@@ -309,15 +327,15 @@ def render_unreached(
     return tuple(map(Footnote, texts))
 
 
-def declined(action: ActionView) -> tuple[Block, ...]:
+def render_declined(item: ActionItemView) -> tuple[Block, ...]:
     """Render the reply that names the member to whom a declined action item has returned."""
-    return (Paragraph(Text("{owners} is asked to find somebody else.", owners=action.owners)),)
+    return (Paragraph(Text("{owners} is asked to find somebody else.", owners=item.assignee_names)),)
 
 
 # Inbox and digests
 
 
-def need(action: AssignedAction, at: datetime, group: str) -> InboxItem:
+def make_inbox_item(item: AssignedActionItem, now: datetime, group_name: str) -> InboxItem:
     """Build an assignee's inbox item for an overdue, newly assigned or soon due action item.
 
     Args:
@@ -325,86 +343,93 @@ def need(action: AssignedAction, at: datetime, group: str) -> InboxItem:
         now: The current time.
         group_name: The name of the item's group if it is not the current one, and otherwise "".
     """
-    text, due, list_item = brief(action), action.due_at, entry_on_page(action, at)
+    text, due, list_item = shorten_text(item), item.due_at, make_list_item(item, now)
 
     def build(summary: LazyText, second_button: Button) -> InboxItem:
         return InboxItem(
-            with_group_name(group, summary),
-            (_mark_as_done(action), second_button),
-            due=due,
-            names=True,
-            at_once=action.is_new,
+            with_group_name(group_name, summary),
+            (_make_done_button(item), second_button),
+            due_at=due,
+            mention_if_unreachable=True,
+            notify_immediately=item.is_new,
             has_reminder=due is not None,
-            revision=action.given_at.isoformat(),
-            page=replace(list_item, text=with_group_name(group, list_item.text)),
+            revision=item.assigned_at.isoformat(),
+            page=replace(list_item, text=with_group_name(group_name, list_item.text)),
         )
 
-    if due is not None and due <= at:
+    if due is not None and due <= now:
         return build(
-            Text("{text} was due {due}.", text=Bold(text), due=DueDate(due, action.zone)), _more_time(action)
+            Text("{text} was due {due}.", text=Bold(text), due=DueDate(due, item.timezone)),
+            _make_more_time_button(item),
         )
-    introduction = with_label(Text("New for you:"), Text("{text}. {whose}", text=text, whose=_from(action)))
-    new_item = build(introduction, button(action, Text("Not me"), "action decline"))
+    introduction = with_label(
+        Text("New for you:"), Text("{text}. {whose}", text=text, whose=_format_assigner(item))
+    )
+    new_item = build(introduction, make_item_button(item, Text("Not me"), "action decline"))
     if due is None:
         return new_item
-    due_on = Bold(Text("Due {due}.", due=DueDate(due, action.zone)))
-    reminder = build(Text("{text}. {due}", text=text, due=due_on), _more_time(action))
-    return replace(new_item, as_reminder=reminder) if action.is_new else reminder
+    due_on = Bold(Text("Due {due}.", due=DueDate(due, item.timezone)))
+    reminder = build(Text("{text}. {due}", text=text, due=due_on), _make_more_time_button(item))
+    return replace(new_item, as_reminder=reminder) if item.is_new else reminder
 
 
-def _from(action: AssignedAction) -> LazyText:
-    name = action.giver
-    if action.due_at is None:
+def _format_assigner(item: AssignedActionItem) -> LazyText:
+    name = item.assigner_name
+    if item.due_at is None:
         return (
             Text("{name} has left the group.", name=name)
-            if action.giver_left
+            if item.has_assigner_left
             else Text("From {name}.", name=name)
         )
-    due = DueDate(action.due_at, action.zone)
-    if action.giver_left:
+    due = DueDate(item.due_at, item.timezone)
+    if item.has_assigner_left:
         return Text("Due {due}. {name} has left the group.", due=due, name=name)
     return Text("Due {due}, from {name}.", due=due, name=name)
 
 
-def week_late(action: ActionView, at: datetime) -> LazyText:
+def format_long_overdue(item: ActionItemView, now: datetime) -> LazyText:
     """Format the digest line that tells coordinators that an action item is a week or more overdue."""
-    if action.due_at is not None and at - action.due_at >= 2 * WEEK:
-        since = Text("Late since {day}:", day=ShortDay(action.due_at, action.zone))
-        return with_label(since, Text("{text}. {owners}", text=brief(action), owners=action.owners))
-    assignees = action.owners.split(", ")
+    if item.due_at is not None and now - item.due_at >= 2 * WEEK:
+        since = Text("Late since {day}:", day=ShortDay(item.due_at, item.timezone))
+        return with_label(
+            since, Text("{text}. {owners}", text=shorten_text(item), owners=item.assignee_names)
+        )
+    assignees = item.assignee_names.split(", ")
     return Plural(
         "{owners} is a week late: {text}",
         "{owners} are a week late: {text}",
         n=len(assignees),
         owners=join_and(*assignees),
-        text=brief(action),
+        text=shorten_text(item),
     )
 
 
-def care_buttons(action: ActionView) -> tuple[Button, ...]:
+def make_overdue_buttons(item: ActionItemView) -> tuple[Button, ...]:
     """Build a coordinator's buttons for an overdue action item: remind the assignees, or reassign it."""
-    ask = Text("Ask them") if "," in action.owners else Text("Ask {name}", name=action.owners)
-    return button(action, ask, "action remind"), button(action, Text("Reassign"), "action assign")
+    ask = Text("Ask them") if "," in item.assignee_names else Text("Ask {name}", name=item.assignee_names)
+    return make_item_button(item, ask, "action remind"), make_item_button(
+        item, Text("Reassign"), "action assign"
+    )
 
 
 # Minutes
 
 
-def was_added(action: ActionView) -> LazyText:
+def format_added_for_minutes(item: ActionItemView) -> LazyText:
     """Format the line of the minutes that records a new action item."""
-    text, assignees = brief(action), action.owners
+    text, assignees = shorten_text(item), item.assignee_names
     added = Text("{text}. {owners}", text=text, owners=assignees)
-    if action.due_at is not None:
+    if item.due_at is not None:
         added = Text(
             "{text}. {owners}, due {day}",
             text=text,
             owners=assignees,
-            day=ShortDay(action.due_at, action.zone),
+            day=ShortDay(item.due_at, item.timezone),
         )
-    return with_label(Text("New action:"), link_title(added, action.group_id, action.short))
+    return with_label(Text("New action:"), link_title(added, item.group_id, item.short_id))
 
 
-def was_done(action: ActionView, name: str) -> LazyText:
+def format_done_for_minutes(item: ActionItemView, actor_name: str) -> LazyText:
     """Format the line of the minutes that records who completed an action item."""
-    done = Text("{name} has done it: {text}.", name=name_or_erased(name), text=brief(action))
-    return Text("{link}", link=link_title(done, action.group_id, action.short))
+    done = Text("{name} has done it: {text}.", name=name_or_erased(actor_name), text=shorten_text(item))
+    return Text("{link}", link=link_title(done, item.group_id, item.short_id))

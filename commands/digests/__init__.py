@@ -7,12 +7,12 @@ get a digest of their own. Other features supply the content through hooks.
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.events import GroupCreated, GroupZoneChanged
+from bot.framework.events import GroupCreated, GroupTimezoneChanged
 from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
 from bot.i18n import Text
 from commands.digests import commands, handlers, jobs, lookup
 from commands.digests.notifications import issues, pinned_card, weekly_email
-from storage.digests.pinned_card import PAGE
+from storage.digests.pinned_card import PINNED_CARD_KIND
 from storage.engine import outbox
 from storage.session import UnitOfWork
 
@@ -20,20 +20,25 @@ feature = Feature[UnitOfWork](
     name="digest",
     description=Text("the week of the group, and the digest for coordinators"),
     commands=(
-        Handler(commands.Schedule, handlers.schedule),
-        Handler(commands.Now, handlers.show),
+        Handler(commands.ScheduleDigest, handlers.schedule_digest),
+        Handler(commands.ShowDigest, handlers.show_digest),
     ),
     jobs=(Job(jobs.SEND_JOB, "digest", jobs.send_digest),),
     entities=(
-        Lookup("digest", lookup.find, lambda ctx, text, is_suitable: (), lambda schedule: str(schedule.key)),
+        Lookup(
+            "digest",
+            lookup.get_locked_schedule,
+            lambda ctx, text, is_suitable: (),
+            lambda schedule: str(schedule.key),
+        ),
     ),
     messages=(
-        MessageType(issues.THIS_WEEK, issues.render_issue, on_lists=True),
-        MessageType(issues.DIGEST, issues.render_issue),
-        MessageType(PAGE, pinned_card.card, begins=True, moves=True),
-        MessageType(outbox.REMOVED, lambda context: None),
+        MessageType(issues.WEEKLY_DIGEST_MESSAGE, issues.render_issue, to_mailing_lists=True),
+        MessageType(issues.COORDINATOR_DIGEST_MESSAGE, issues.render_issue),
+        MessageType(PINNED_CARD_KIND, pinned_card.render_pinned_card, starts_thread=True, can_repost=True),
+        MessageType(outbox.DELETION_KIND, lambda context: None),
     ),
-    listeners={GroupCreated: handlers.on_group_began, GroupZoneChanged: handlers.on_group_zone_changed},
-    hooks=(hooks.email_updates(weekly_email.this_week),),
+    listeners={GroupCreated: handlers.on_group_created, GroupTimezoneChanged: handlers.on_timezone_changed},
+    hooks=(hooks.email_updates(weekly_email.list_weekly_updates),),
     audit={"digest.scheduled": Text("Rhythm of the digest changed")},
 )

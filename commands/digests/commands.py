@@ -4,41 +4,41 @@ from enum import StrEnum
 from typing import Annotated
 
 from bot.dates.recurrence import Recurrence, parse_recurrence
-from bot.dates.rrule import Freq
+from bot.dates.rrule import Frequency
 from bot.errors import ParseError
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Permission
 from bot.framework.params import ChoiceParam, CustomParam, IntParam, Syntax, TextParam
 from bot.i18n import Code, Text, join_or
 from bot.i18n.input_words import keyword_set
 
-_NEVER = keyword_set("never no none stop")
+_NEVER_WORDS = keyword_set("never no none stop")
 
 
-class Audience(StrEnum):
+class DigestAudience(StrEnum):
     """The recipients of a digest: the group's channels, or its coordinators."""
 
     CHANNEL = "channel"
     COORDINATORS = "coordinators"
 
 
-def read_every(typed: str) -> Recurrence | None:
+def parse_digest_schedule(text: str) -> Recurrence | None:
     """Parse how often a digest is sent, and return None for "never".
 
     Raises:
         ParseError: The text is not a recurrence, or recurs more than once a day.
     """
-    if typed.strip().casefold() in _NEVER:
+    if text.strip().casefold() in _NEVER_WORDS:
         return None
-    recurrence = parse_recurrence(typed)
-    rule = recurrence.parts
-    if rule.freq is Freq.HOURLY or len(rule.times) > 1:
+    recurrence = parse_recurrence(text)
+    rule = recurrence.rrule
+    if rule.freq is Frequency.HOURLY or len(rule.times) > 1:
         raise ParseError(
             Text("It comes once a day at most. Try {example}.", example=Code(Text("every monday 9:00")))
         )
     return recurrence
 
 
-class Schedule(Command):
+class ScheduleDigest(Command):
     path = "digest schedule"
     description = Text("Change how often the digest comes")
     title = Text("Change digest")
@@ -51,7 +51,7 @@ class Schedule(Command):
         CustomParam(
             description=Text("every monday 9:00, or never"),
             label=Text("How often?"),
-            parse=read_every,
+            parse=parse_digest_schedule,
             hint=Text(
                 "Try {examples}.", examples=join_or(Code(Text("every monday 9:00")), Code(Text("never")))
             ),
@@ -59,17 +59,20 @@ class Schedule(Command):
         ),
     ]
     to: Annotated[
-        Audience,
+        DigestAudience,
         ChoiceParam(
             description=Text("coordinators, or the channel"),
-            choices=Audience,
-            labels=((Audience.CHANNEL, Text("The channel")), (Audience.COORDINATORS, Text("Coordinators"))),
-            aliases=((Audience.CHANNEL, "home, group"), (Audience.COORDINATORS, "me")),
+            choices=DigestAudience,
+            labels=(
+                (DigestAudience.CHANNEL, Text("The channel")),
+                (DigestAudience.COORDINATORS, Text("Coordinators")),
+            ),
+            aliases=((DigestAudience.CHANNEL, "home, group"), (DigestAudience.COORDINATORS, "me")),
         ),
-    ] = Audience.COORDINATORS
+    ] = DigestAudience.COORDINATORS
 
 
-class Now(Command):
+class ShowDigest(Command):
     path = "digest now"
     aliases = ("manage digest", "digest show")
     title = Text("This week")

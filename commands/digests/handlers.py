@@ -6,55 +6,60 @@ from bot.blocks import make_button
 from bot.dates.recurrence import Recurrence, anchor_recurrence, find_first_occurrence, find_next_occurrence
 from bot.errors import invalid_argument, require_change
 from bot.framework.context import CommandContext
-from bot.framework.events import GroupCreated, GroupZoneChanged
+from bot.framework.events import GroupCreated, GroupTimezoneChanged
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.digests import views
-from commands.digests.commands import Audience, Now, Schedule
+from commands.digests.commands import DigestAudience, ScheduleDigest, ShowDigest
 from commands.digests.jobs import schedule_digest_job
 from commands.digests.lookup import get_audience_schedule, list_coordinator_settings
 from commands.digests.notifications.issues import render_for_coordinator
 from commands.digests.rules import DEFAULT_RULE, WEEK, is_weekly
-from commands.digests.summaries import format_audit_reference, read_week
+from commands.digests.summaries import collect_digest, format_audit_reference
 from storage import audit
 from storage.digests import schedules
 from storage.session import UnitOfWork
 
 
-def on_group_began(ctx: CommandContext[UnitOfWork], event: GroupCreated) -> None:
+def on_group_created(ctx: CommandContext[UnitOfWork], event: GroupCreated) -> None:
     """Schedule both digests of a new group for Monday mornings."""
-    for audience in Audience:
-        key, due_at = ctx.generate_key(), find_first_occurrence(Recurrence(DEFAULT_RULE), event.zone, ctx.now)
-        schedules.add(ctx.tx, key, event.group_id, audience.value, DEFAULT_RULE, ctx.now, due_at)
+    for audience in DigestAudience:
+        key, due_at = (
+            ctx.generate_key(),
+            find_first_occurrence(Recurrence(DEFAULT_RULE), event.timezone, ctx.now),
+        )
+        schedules.add_schedule(ctx.tx, key, event.group_id, audience.value, DEFAULT_RULE, ctx.now, due_at)
         schedule_digest_job(ctx.tx, key, due_at)
 
 
-def on_group_zone_changed(ctx: CommandContext[UnitOfWork], event: GroupZoneChanged) -> None:
+def on_timezone_changed(ctx: CommandContext[UnitOfWork], event: GroupTimezoneChanged) -> None:
     """Move the next digests to their usual hour in the group's new time zone."""
-    for audience in Audience:
+    for audience in DigestAudience:
         schedule = get_audience_schedule(ctx.tx, ctx.group.id, audience)
         if schedule.due_at is not None:
             schedule.due_at = find_next_occurrence(
-                Recurrence(schedule.rule), event.zone, ctx.now, schedule.starts_at
+                Recurrence(schedule.rule), event.timezone, ctx.now, schedule.starts_at
             )
             schedule_digest_job(ctx.tx, schedule.key, schedule.due_at)
 
 
-def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
+def schedule_digest(ctx: CommandContext[UnitOfWork], command: ScheduleDigest) -> Reply:
     """Change when the coordinators' digest is sent, or turn it off."""
     tx, group, recurrence = ctx.tx, ctx.group, command.every
     # The channel's schedule is fixed, but scripts may still ask to change it.
-    if command.to is Audience.CHANNEL:
-        return Reply.of(
+    if command.to is DigestAudience.CHANNEL:
+        return Reply.from_text(
             Text(
                 "The pinned card is always up to date, and needs no rhythm. By e-mail the week comes on Mondays."
             )
         )
-    due_at = find_first_occurrence(recurrence, group.zone, ctx.now) if recurrence else None
+    due_at = find_first_occurrence(recurrence, group.timezone, ctx.now) if recurrence else None
     if recurrence and due_at is None:
         raise invalid_argument("every", Text("This date never comes."))
-    recurrence = anchor_recurrence(recurrence, group.zone, due_at) if recurrence and due_at else recurrence
+    recurrence = (
+        anchor_recurrence(recurrence, group.timezone, due_at) if recurrence and due_at else recurrence
+    )
     schedule = get_audience_schedule(tx, group.id, command.to)
     require_change((schedule.rule, schedule.due_at), (recurrence.rule if recurrence else "", due_at))
     audit.append_entry(
@@ -62,7 +67,7 @@ def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
         group.id,
         "digest.scheduled",
         ctx.now,
-        by=ctx.membership.number,
+        actor=ctx.membership.number,
         facts={"to": command.to.value, "every": recurrence.rule if recurrence else "never"},
     )
     schedule.rule, schedule.starts_at, schedule.due_at = (
@@ -72,33 +77,35 @@ def schedule(ctx: CommandContext[UnitOfWork], command: Schedule) -> Reply:
     )
     schedule_digest_job(tx, schedule.key, due_at)
     unreached = [
-        settings.name for settings in list_coordinator_settings(tx, group.id) if not settings.takes(ctx.now)
+        settings.name
+        for settings in list_coordinator_settings(tx, group.id)
+        if not settings.is_reachable(ctx.now)
     ]
-    return Reply(views.render_schedule(recurrence, group.zone, due_at, unreached))
+    return Reply(views.render_schedule(recurrence, group.timezone, due_at, unreached))
 
 
-def show(ctx: CommandContext[UnitOfWork], command: Now) -> Reply:
+def show_digest(ctx: CommandContext[UnitOfWork], command: ShowDigest) -> Reply:
     """Show coordinators their digest and others the weekly digest, or the report for a given period."""
     if command.period:
         return ctx.invoke_button(
             make_button(Text("Report"), "report show", ctx.group.id, period=command.period)
         )
-    is_coordinator = ctx.membership.acts_as is Role.COORDINATOR
-    schedule, since = get_audience_schedule(ctx.tx, ctx.group.id, Audience.COORDINATORS), ctx.now - WEEK
+    is_coordinator = ctx.membership.effective_role is Role.COORDINATOR
+    schedule, since = get_audience_schedule(ctx.tx, ctx.group.id, DigestAudience.COORDINATORS), ctx.now - WEEK
     if is_coordinator and not is_weekly(schedule):
-        since = min(since, schedule.told_at)
-    content = read_week(
+        since = min(since, schedule.period_end)
+    content = collect_digest(
         ctx.registry,
         ctx.tx,
         ctx.group,
         ctx.now,
         since=since,
         until=None,
-        coordinates=is_coordinator,
-        person=ctx.person.id,
-        read_in=ctx.request.channel.home,
+        is_coordinator=is_coordinator,
+        person_id=ctx.person_id.id,
+        channel=ctx.request.channel.without_thread,
         page=command.page,
     )
     if is_coordinator:
         return Reply(render_for_coordinator(ctx.registry, ctx.tx, content, schedule))
-    return Reply(views.weekly(content, format_audit_reference(ctx.registry, ctx.tx, ctx.group)))
+    return Reply(views.render_weekly_digest(content, format_audit_reference(ctx.registry, ctx.tx, ctx.group)))

@@ -16,17 +16,17 @@ from bot.dates.recurrence import (
     find_next_occurrence,
 )
 from bot.framework.context import CommandContext
-from bot.models.delivery_log import NotificationKind, Reason
+from bot.models.delivery_log import DeliveryReason, NotificationKind
 from bot.models.members import GroupStatus
 from bot.ports import Priority
-from commands.digests.commands import Audience
+from commands.digests.commands import DigestAudience
 from commands.digests.lookup import list_coordinator_settings
-from commands.digests.notifications.issues import DIGEST, THIS_WEEK
-from commands.digests.summaries import read_week, select_results
+from commands.digests.notifications.issues import COORDINATOR_DIGEST_MESSAGE, WEEKLY_DIGEST_MESSAGE
+from commands.digests.summaries import collect_digest, select_results
 from storage.account import delivery_log
 from storage.account.delivery_log import Notification
 from storage.digests import pinned_card, schedules
-from storage.digests.schedules import Digest, DigestIssue
+from storage.digests.schedules import DigestIssue, DigestSchedule
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
@@ -38,7 +38,7 @@ SEND_JOB: Final = "digest send"
 """The kind of the job that sends a digest. It is stored, so changing it needs a migration."""
 
 
-def send_digest(ctx: CommandContext[UnitOfWork], digest: Digest) -> None:
+def send_digest(ctx: CommandContext[UnitOfWork], schedule: DigestSchedule) -> None:
     """Send a due digest and schedule the next one.
 
     An issue covers the time since the previous one, so digests missed during downtime are combined. Nothing
@@ -46,76 +46,80 @@ def send_digest(ctx: CommandContext[UnitOfWork], digest: Digest) -> None:
     later messages have buried it.
     """
     tx, now = ctx.tx, ctx.now
-    group = people.get_group(tx, digest.group_id)
-    if digest.due_at is None or digest.due_at > now or group.stage is GroupStatus.CLOSED:
+    group = people.get_group(tx, schedule.group_id)
+    if schedule.due_at is None or schedule.due_at > now or group.status is GroupStatus.CLOSED:
         return
-    next_due_at = find_next_occurrence(Recurrence(digest.rule), group.zone, now, digest.starts_at)
-    was_due_at, digest.due_at = digest.due_at, next_due_at
-    schedule_digest_job(tx, digest.key, next_due_at)
+    next_due_at = find_next_occurrence(Recurrence(schedule.rule), group.timezone, now, schedule.starts_at)
+    was_due_at, schedule.due_at = schedule.due_at, next_due_at
+    schedule_digest_job(tx, schedule.key, next_due_at)
 
-    previous = schedules.find_latest_issue(tx, digest.id)
+    previous = schedules.find_latest_issue(tx, schedule.id)
     results = select_results(
-        ctx.registry, tx, group, now, digest.told_at, previous.results if previous else ()
+        ctx.registry, tx, group, now, schedule.period_end, previous.results if previous else ()
     )
-    is_private = digest.audience == Audience.COORDINATORS
-    content = read_week(
+    is_private = schedule.audience == DigestAudience.COORDINATORS
+    content = collect_digest(
         ctx.registry,
         tx,
         group,
         now,
-        since=digest.told_at,
+        since=schedule.period_end,
         until=next_due_at,
-        coordinates=is_private,
+        is_coordinator=is_private,
         results=results,
     )
     issue = None
-    if content.is_news:
-        issue = schedules.add_issue(tx, ctx.generate_key(), digest, now, results)
-        schedules.purge_issues(tx, digest.id, now - ISSUE_RETENTION)
+    if content.has_news:
+        issue = schedules.add_issue(tx, ctx.generate_key(), schedule, now, results)
+        schedules.purge_issues(tx, schedule.id, now - ISSUE_RETENTION)
     entry = Notification(
         person_id=None,
         group_id=group.id,
         kind=NotificationKind.DIGEST,
-        thing=digest.key,
+        entity_key=schedule.key,
         send_at=was_due_at,
-        reason=Reason.SCHEDULED,
+        reason=DeliveryReason.SCHEDULED,
     )
     if is_private:
         for settings in list_coordinator_settings(tx, group.id):
             obstacle = settings.find_obstacle(now)
-            _queue(
-                ctx, DIGEST, issue, replace(entry, person_id=settings.person_id), obstacle or settings.address
+            _enqueue_issue(
+                ctx,
+                COORDINATOR_DIGEST_MESSAGE,
+                issue,
+                replace(entry, person_id=settings.person_id),
+                obstacle or settings.address,
             )
         return
 
     channels = groups.list_channel_addresses(tx, group.id)
     for channel in channels:
         if ChannelRef.parse(channel).is_mailing_list:
-            _queue(ctx, THIS_WEEK, issue, entry, channel)
+            _enqueue_issue(ctx, WEEKLY_DIGEST_MESSAGE, issue, entry, channel)
         else:
-            pinned_card.come_down(tx, group.id, channel, now, results=len(results))
-    pinned_card.refresh(tx, group.id)  # The card's links to reports depend on the date.
+            pinned_card.repost_if_buried(tx, group.id, channel, now, results=len(results))
+    pinned_card.refresh_pinned_card(tx, group.id)  # The card's links to reports depend on the date.
     # Email members get the weekly digest from their own planners, at their own hour. Make sure that each
     # planner is running.
     delivery_log.wake_email_members(tx, group.id, now)
 
 
-def _queue(
+def _enqueue_issue(
     ctx: CommandContext[UnitOfWork],
     kind: str,
     issue: DigestIssue | None,
     entry: Notification,
-    to: str | Reason,
+    destination: str | DeliveryReason,
 ) -> None:
     """Queue an issue and log it. If there is no issue, or `destination` is a reason not to send, only log that."""
-    if isinstance(to, Reason):
-        entry = entry.as_dropped(to)
+    if isinstance(destination, DeliveryReason):
+        entry = entry.as_dropped(destination)
     elif issue is None:
-        entry = entry.as_dropped(Reason.NOTHING_TO_REPORT)
+        entry = entry.as_dropped(DeliveryReason.NOTHING_TO_REPORT)
     else:
-        outbox.enqueue_message(ctx.tx, kind, issue.key, to, ctx.now, Priority.NORMAL)
-        entry = entry.as_queued(issue.key, to, ctx.now)
-    delivery_log.save(ctx.tx, entry, ctx.now)
+        outbox.enqueue_message(ctx.tx, kind, issue.key, destination, ctx.now, Priority.NORMAL)
+        entry = entry.as_queued(issue.key, destination, ctx.now)
+    delivery_log.save_notification(ctx.tx, entry, ctx.now)
 
 
 def schedule_digest_job(tx: UnitOfWork, key: str, due_at: datetime | None) -> None:

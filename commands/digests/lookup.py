@@ -7,21 +7,21 @@ from collections.abc import Iterator
 from bot.errors import not_found
 from bot.framework.context import CommandContext
 from bot.i18n import Text
-from commands.digests.commands import Audience
+from commands.digests.commands import DigestAudience
 from storage.account import notifications
 from storage.digests import schedules
-from storage.digests.schedules import Digest
+from storage.digests.schedules import DigestSchedule
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Digest:
+def get_locked_schedule(ctx: CommandContext[UnitOfWork], key: str, is_key: bool) -> DigestSchedule:
     """Return the digest schedule that a job refers to, after locking its group.
 
     Raises:
         CommandError: No schedule has this key.
     """
-    schedule = schedules.by_key(ctx.tx, typed)
+    schedule = schedules.find_by_key(ctx.tx, key)
     if schedule is None:
         raise not_found(Text("There is no such digest."))
     people.lock_group(ctx.tx, schedule.group_id)
@@ -29,9 +29,11 @@ def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Digest:
     return schedule
 
 
-def get_audience_schedule(tx: UnitOfWork, group_id: int, audience: Audience) -> Digest:
+def get_audience_schedule(tx: UnitOfWork, group_id: int, audience: DigestAudience) -> DigestSchedule:
     """Return a group's digest schedule for one audience. Every group has one for each."""
-    return next(schedule for schedule in schedules.of_group(tx, group_id) if schedule.audience == audience)
+    return next(
+        schedule for schedule in schedules.list_schedules(tx, group_id) if schedule.audience == audience
+    )
 
 
 def list_coordinator_settings(tx: UnitOfWork, group_id: int) -> Iterator[notifications.NotificationSettings]:

@@ -12,7 +12,7 @@ from bot.models.members import Group
 
 
 @frozen
-class Line:
+class DigestLine:
     """One line of a digest, with its buttons."""
 
     text: LazyText
@@ -20,40 +20,40 @@ class Line:
 
 
 @frozen
-class Lines:
+class DigestSection:
     """The lines that a section of a digest shows, and the number that did not fit."""
 
-    shown: tuple[Line, ...] = ()
-    more: int = 0
+    lines: tuple[DigestLine, ...] = ()
+    omitted: int = 0
 
     @property
-    def all(self) -> int:
+    def total(self) -> int:
         """The number of lines, including the omitted ones."""
-        return len(self.shown) + self.more
+        return len(self.lines) + self.omitted
 
 
 @frozen
-class Week:
+class DigestContent:
     """Everything that a digest reports about a group for one period."""
 
     group: Group
     period: tuple[datetime, datetime]
     oldest_result_at: datetime | None
-    decided: Lines
-    undecided: Lines
-    without_result: Lines
+    decided: DigestSection
+    undecided: DigestSection
+    inquorate: DigestSection
     """Polls that missed their quorum, for coordinators. Other members find them in `undecided`."""
-    open: Lines
+    open_polls: DigestSection
     """Polls that are open for voting."""
-    standing: tuple[tuple[LazyText, LazyText], ...]
+    status_lines: tuple[tuple[LazyText, LazyText], ...]
     """Pairs of label and text, such as who facilitates. The coordinators' digest has none."""
-    care: Lines
+    needs_attention: DigestSection
     """Urgent matters for coordinators, such as long overdue action items."""
-    coming: Lines
+    upcoming: DigestSection
     """Open polls and coming events, earliest first."""
-    offers: Callable[[], Lines]
+    get_feature_tips: Callable[[], DigestSection]
     """A function that returns suggestions of features that coordinators could set up."""
-    turnout: Callable[[], LazyText | None]
+    get_turnout: Callable[[], LazyText | None]
     """A function that describes the turnout. It is called only when needed, being slow in large groups."""
-    is_news: bool
+    has_news: bool
     """Whether there is enough to report for a message to be sent."""

@@ -5,17 +5,17 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.dates.recurrence import Recurrence
-from bot.dates.rrule import Freq
-from storage.digests.schedules import Digest
+from bot.dates.rrule import Frequency
+from storage.digests.schedules import DigestSchedule
 
 DEFAULT_RULE = "FREQ=WEEKLY;BYDAY=MO;BYHOUR=9;BYMINUTE=0"
 """The recurrence rule (RFC 5545) of a new group's digests: Mondays at 09:00."""
 WEEK = timedelta(days=7)
 
 
-def is_weekly(digest: Digest) -> bool:
+def is_weekly(schedule: DigestSchedule) -> bool:
     """Return whether a digest covers one week at a time. One that is turned off does when shown on request."""
-    if not digest.rule:
+    if not schedule.rule:
         return True
-    rule = Recurrence(digest.rule).parts
-    return rule.freq is Freq.WEEKLY and rule.interval == 1 and len(rule.weekdays) <= 1
+    rule = Recurrence(schedule.rule).rrule
+    return rule.freq is Frequency.WEEKLY and rule.interval == 1 and len(rule.weekdays) <= 1

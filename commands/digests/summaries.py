@@ -11,17 +11,17 @@ from bot.framework.email_updates import link_title
 from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import LazyText, Link, Text, TextArg
-from bot.models.audit_export import Fingerprint
+from bot.models.audit_export import AuditCheckpoint
 from bot.models.members import Group
 from bot.rendering.phrases import end_sentence
-from commands.digests.models import Line, Lines, Week
+from commands.digests.models import DigestContent, DigestLine, DigestSection
 from commands.digests.rules import WEEK
 from storage import audit
 from storage.engine import outbox
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-MOST = 3
+MAX_LINES = 3
 """The number of open polls, coming events or urgent matters that a section shows."""
 MAX_RESULTS = 10
 """The number of poll results that a section names. The rest are only counted."""
@@ -33,21 +33,21 @@ A poll that closes while a digest is being issued may be dated within that diges
 _RESULT_SECTIONS = (SummarySection.DECIDED, SummarySection.UNDECIDED)
 
 
-def read_week(
+def collect_digest(
     registry: Registry[UnitOfWork],
     tx: UnitOfWork,
     group: Group,
-    at: datetime,
+    now: datetime,
     *,
     since: datetime,
     until: datetime | None,
-    coordinates: bool,
-    person: int | None = None,
-    read_in: ChannelRef | None = None,
+    is_coordinator: bool,
+    person_id: int | None = None,
+    channel: ChannelRef | None = None,
     page: int = 0,
-    by_mail: bool = False,
+    is_email: bool = False,
     results: Collection[str] | None = None,
-) -> Week:
+) -> DigestContent:
     """Collect what happened in a group during a period, and what is coming up.
 
     Args:
@@ -67,54 +67,64 @@ def read_week(
     context = SummaryContext(
         registry=registry,
         tx=tx,
-        now=at,
+        now=now,
         group=group,
         since=since,
-        until=until or at + WEEK,
-        coordinates=coordinates,
-        person=person,
+        until=until or now + WEEK,
+        is_coordinator=is_coordinator,
+        person_id=person_id,
     )
-    channels = near(groups.list_channel_addresses(tx, group.id), read_in) if read_in else []
+    channels = list_nearby_channels(groups.list_channel_addresses(tx, group.id), channel) if channel else []
 
-    def make_section(items: list[SummaryItem], page: int = 0, limit: int = MOST) -> Lines:
+    def make_section(items: list[SummaryItem], page: int = 0, limit: int = MAX_LINES) -> DigestSection:
         shown = items[page * limit :][:limit]
-        formatted = (_mailed(item, group) if by_mail else line_of(tx, item, channels) for item in shown)
-        return Lines(tuple(formatted), len(items[page * limit :]) - len(shown))
+        formatted = (
+            _make_email_line(item, group) if is_email else make_chat_line(tx, item, channels)
+            for item in shown
+        )
+        return DigestSection(tuple(formatted), len(items[page * limit :]) - len(shown))
 
     def list_results(section: SummarySection) -> list[SummaryItem]:
         if results is None:
-            return items_of(registry, context, section)
-        candidates = items_of(registry, replace(context, since=since - OVERLAP), section)
+            return list_section_items(registry, context, section)
+        candidates = list_section_items(registry, replace(context, since=since - OVERLAP), section)
         return [item for item in candidates if _get_key(item) in results]
 
     decided, undecided = map(list_results, _RESULT_SECTIONS)
-    open_polls = items_of(registry, context, SummarySection.OPEN)
-    status_items = [] if coordinates else items_of(registry, context, SummarySection.STANDING)
-    coming = items_of(registry, context, SummarySection.COMING)
-    urgent, upcoming = [item for item in coming if item.urgent], [item for item in coming if not item.urgent]
+    open_polls = list_section_items(registry, context, SummarySection.OPEN)
+    status_items = [] if is_coordinator else list_section_items(registry, context, SummarySection.STATUS)
+    coming = list_section_items(registry, context, SummarySection.UPCOMING)
+    urgent, upcoming = (
+        [item for item in coming if item.is_urgent],
+        [item for item in coming if not item.is_urgent],
+    )
 
     def get_turnout() -> LazyText | None:
-        return next((item.text for item in items_of(registry, context, SummarySection.PARTICIPATION)), None)
+        return next(
+            (item.text for item in list_section_items(registry, context, SummarySection.PARTICIPATION)), None
+        )
 
-    return Week(
+    return DigestContent(
         group=group,
-        period=(since, at),
-        oldest_result_at=min((item.at for item in (*decided, *undecided)), default=None),
+        period=(since, now),
+        oldest_result_at=min((item.timestamp for item in (*decided, *undecided)), default=None),
         decided=make_section(decided, page, MAX_RESULTS),
-        undecided=make_section([item for item in undecided if not item.urgent], page, MAX_RESULTS),
-        without_result=make_section([item for item in undecided if item.urgent], page, MAX_RESULTS),
-        open=make_section(open_polls, page),
+        undecided=make_section([item for item in undecided if not item.is_urgent], page, MAX_RESULTS),
+        inquorate=make_section([item for item in undecided if item.is_urgent], page, MAX_RESULTS),
+        open_polls=make_section(open_polls, page),
         # Skip links to a year's report: in a private group only a personal email can carry them, and chats
         # have them on the pinned card.
-        standing=tuple(
-            (item.label, item.text) for item in status_items if item.label and not item.short.isdecimal()
+        status_lines=tuple(
+            (item.label, item.text) for item in status_items if item.label and not item.short_id.isdecimal()
         ),
-        care=make_section(urgent),
-        coming=make_section(sorted([*open_polls, *upcoming], key=lambda item: item.at)),
-        offers=lambda: make_section(items_of(registry, context, SummarySection.OFFERS)),
-        turnout=get_turnout,
-        is_news=bool(decided or undecided or open_polls or urgent)
-        or any(since < item.at <= at for item in status_items),
+        needs_attention=make_section(urgent),
+        upcoming=make_section(sorted([*open_polls, *upcoming], key=lambda item: item.timestamp)),
+        get_feature_tips=lambda: make_section(
+            list_section_items(registry, context, SummarySection.SETUP_TIPS)
+        ),
+        get_turnout=get_turnout,
+        has_news=bool(decided or undecided or open_polls or urgent)
+        or any(since < item.timestamp <= now for item in status_items),
     )
 
 
@@ -139,10 +149,12 @@ def select_results(
 
     def list_keys(start: datetime) -> set[str]:
         context = SummaryContext(
-            registry=registry, tx=tx, now=now, group=group, since=start, until=now, coordinates=False
+            registry=registry, tx=tx, now=now, group=group, since=start, until=now, is_coordinator=False
         )
         return {
-            _get_key(item) for section in _RESULT_SECTIONS for item in items_of(registry, context, section)
+            _get_key(item)
+            for section in _RESULT_SECTIONS
+            for item in list_section_items(registry, context, section)
         }
 
     keys = list_keys(since - OVERLAP)
@@ -152,49 +164,49 @@ def select_results(
 
 
 def _get_key(item: SummaryItem) -> str:
-    return item.card[1] or item.short
+    return item.card[1] or item.short_id
 
 
-def items_of(
+def list_section_items(
     registry: Registry[UnitOfWork], context: SummaryContext[UnitOfWork], section: SummarySection
 ) -> list[SummaryItem]:
     """List the items that all features contribute to a summary section, earliest first."""
-    return sorted(registry.list_summary_items(section, context), key=lambda item: item.at)
+    return sorted(registry.list_summary_items(section, context), key=lambda item: item.timestamp)
 
 
-def record_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
+def make_audit_log_url(registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group) -> str:
     """Build the URL of the group's audit log with its latest hash, or return "" if it has no public page."""
     if registry.web is None or group.public_from is None:
         return ""
-    return f"{registry.web.url}/{group.address}/record#{fingerprint(tx, group)}"
+    return f"{registry.web.url}/{group.slug}/record#{format_latest_hash(tx, group)}"
 
 
-def fingerprint(tx: UnitOfWork, group: Group) -> str:
+def format_latest_hash(tx: UnitOfWork, group: Group) -> str:
     """Format the number of entries and the full latest hash of the group's audit log."""
     count, head = audit.get_head(tx, group.id)
-    return str(Fingerprint(head, count))
+    return str(AuditCheckpoint(head, count))
 
 
-def near(homes: list[str], read_in: ChannelRef) -> list[str]:
+def list_nearby_channels(addresses: list[str], channel: ChannelRef) -> list[str]:
     """List the addresses that are on the same platform as `channel`, with that channel first."""
-    on_platform = [address for address in homes if ChannelRef.parse(address).platform == read_in.platform]
-    return sorted(on_platform, key=lambda address: address != str(read_in))
+    on_platform = [address for address in addresses if ChannelRef.parse(address).platform == channel.platform]
+    return sorted(on_platform, key=lambda address: address != str(channel))
 
 
-def line_of(tx: UnitOfWork, item: SummaryItem, channels: list[str]) -> Line:
+def make_chat_line(tx: UnitOfWork, item: SummaryItem, channels: list[str]) -> DigestLine:
     """Build a digest line whose title links to the item's card, in the first of `channels` that has one."""
     if not item.title:
-        return Line(item.text, item.buttons)
+        return DigestLine(item.text, item.buttons)
     cards = (outbox.find_posted_card(tx, *item.card, channel) for channel in channels if item.card[0])
     card = next(filter(None, cards), None)
     question = end_sentence(item.title)
     title: TextArg = Link(question, card) if card else question
-    return Line(Text("{title} {text}", title=title, text=item.text), item.buttons)
+    return DigestLine(Text("{title} {text}", title=title, text=item.text), item.buttons)
 
 
-def _mailed(item: SummaryItem, group: Group) -> Line:
-    title = link_title(end_sentence(item.title), group.id, item.short)
-    return Line(
+def _make_email_line(item: SummaryItem, group: Group) -> DigestLine:
+    title = link_title(end_sentence(item.title), group.id, item.short_id)
+    return DigestLine(
         Text("{title} {text}", title=title, text=item.text) if item.title else item.text, item.buttons
     )
 
@@ -204,4 +216,4 @@ def format_audit_reference(registry: Registry[UnitOfWork], tx: UnitOfWork, group
 
     Once the hash is in members' mailboxes, an operator cannot rewrite the log unnoticed.
     """
-    return record_url(registry, tx, group) or fingerprint(tx, group)
+    return make_audit_log_url(registry, tx, group) or format_latest_hash(tx, group)

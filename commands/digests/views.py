@@ -11,37 +11,41 @@ from bot.dates.recurrence import Recurrence
 from bot.i18n import Bold, LazyText, ShortDateTime, ShortDay, Text, TimezoneCity
 from bot.rendering.delivery_log import MAX_NAMES
 from bot.rendering.phrases import join_lines, list_with_overflow, with_label
-from commands.digests.models import Line, Lines, Week
+from commands.digests.models import DigestContent, DigestLine, DigestSection
 
 _DECIDED, _UNDECIDED = Text("Decided"), Text("Not decided")
 
 
-def _all(part: Lines) -> Iterator[LazyText]:
-    yield from (line.text for line in part.shown)
-    if part.more:
-        yield Text("and {k} more", k=part.more)
+def _list_texts(section: DigestSection) -> Iterator[LazyText]:
+    yield from (line.text for line in section.lines)
+    if section.omitted:
+        yield Text("and {k} more", k=section.omitted)
 
 
-def weekly(week: Week, fingerprint: str) -> tuple[Block, ...]:
+def render_weekly_digest(content: DigestContent, audit_reference: str) -> tuple[Block, ...]:
     """Render the weekly digest for a mailing list, or for a member who asks for it."""
     texts: list[LazyText] = []
-    sections = (_DECIDED, week.decided), (_UNDECIDED, week.undecided), (Text("Vote now"), week.open)
+    sections = (
+        (_DECIDED, content.decided),
+        (_UNDECIDED, content.undecided),
+        (Text("Vote now"), content.open_polls),
+    )
     for label, section in sections:
-        if section.shown:
-            first, *rest = _all(section)
+        if section.lines:
+            first, *rest = _list_texts(section)
             texts += [with_label(Text("{label}:", label=label), first), *rest]
-    texts += (with_label(Text("{label}:", label=label), text) for label, text in week.standing)
+    texts += (with_label(Text("{label}:", label=label), text) for label, text in content.status_lines)
     if not texts:
         return Heading(Text("This week")), Paragraph(Text("Nothing happened."))
     buttons: tuple[Button, ...] = (Button(Text("My inbox"), "me"),)
-    if week.decided.more or week.undecided.more:
-        buttons += (make_button(Text("All decisions"), "decision list", week.group.id),)
+    if content.decided.omitted or content.undecided.omitted:
+        buttons += (make_button(Text("All decisions"), "decision list", content.group.id),)
     return (
         Heading(Text("This week")),
         Paragraph(join_lines(*texts)),
-        Footnote(format_period(*week.period)),
+        Footnote(format_period(*content.period)),
         ButtonRow(buttons),
-        _record(fingerprint),
+        _render_audit_footnote(audit_reference),
     )
 
 
@@ -54,29 +58,29 @@ def format_period(start: datetime, end: datetime) -> LazyText:
     )
 
 
-def _record(fingerprint: str) -> Footnote:
+def _render_audit_footnote(audit_reference: str) -> Footnote:
     """Render the audit log's hash, so that every recipient keeps a copy without effort."""
-    return Footnote(Text("Record: {fingerprint}", fingerprint=fingerprint))
+    return Footnote(Text("Record: {fingerprint}", fingerprint=audit_reference))
 
 
-def format_push_text(week: Week) -> LazyText:
+def format_push_text(content: DigestContent) -> LazyText:
     """Format the one-line preview of a weekly digest, with its numbers of decisions and open polls."""
     return Text(
         "This week in {group}: {decided} decided, {open} to vote on.",
-        group=week.group.name,
-        decided=week.decided.all,
-        open=week.open.all,
+        group=content.group.name,
+        decided=content.decided.total,
+        open=content.open_polls.total,
     )
 
 
-def digest(
-    week: Week,
-    offer: tuple[Line, ...],
-    rhythm: Recurrence | None,
-    fingerprint: str,
+def render_coordinator_digest(
+    content: DigestContent,
+    tips: tuple[DigestLine, ...],
+    recurrence: Recurrence | None,
+    audit_reference: str,
     *,
     is_default: bool,
-    is_week: bool,
+    covers_one_week: bool,
 ) -> tuple[Block, ...]:
     """Render a coordinator's digest: results, matters that need attention, and what is coming up.
 
@@ -88,69 +92,83 @@ def digest(
         is_default: Whether the recurrence is the default one.
         covers_one_week: Whether the title should speak of a week.
     """
-    name = week.group.name
-    title = Text("Your week in {group}", group=name) if is_week else Text("Digest for {group}", group=name)
+    name = content.group.name
+    title = (
+        Text("Your week in {group}", group=name)
+        if covers_one_week
+        else Text("Digest for {group}", group=name)
+    )
     blocks: list[Block] = [Heading(title)]
-    for label, section in ((_DECIDED, week.decided), (_UNDECIDED, week.undecided)):
-        if section.shown:
-            blocks.append(Paragraph(join_lines(Text("{label}", label=Bold(label)), *_all(section))))
-    if urgent := (*map(Line, _all(week.without_result)), *week.care.shown):
-        more = (Line(Text("and {k} more", k=week.care.more)),) if week.care.more else ()
-        blocks += _with_buttons((*urgent, *more), Text("{label}", label=Bold(Text("Needs care"))))
-    if week.coming.shown:
+    for label, section in ((_DECIDED, content.decided), (_UNDECIDED, content.undecided)):
+        if section.lines:
+            blocks.append(Paragraph(join_lines(Text("{label}", label=Bold(label)), *_list_texts(section))))
+    if urgent := (*map(DigestLine, _list_texts(content.inquorate)), *content.needs_attention.lines):
+        more = (
+            (DigestLine(Text("and {k} more", k=content.needs_attention.omitted)),)
+            if content.needs_attention.omitted
+            else ()
+        )
+        blocks += _render_lines((*urgent, *more), Text("{label}", label=Bold(Text("Needs care"))))
+    if content.upcoming.lines:
         blocks.append(
             Paragraph(
-                join_lines(Text("{label}", label=Bold(Text("Next", context="week"))), *_all(week.coming))
+                join_lines(
+                    Text("{label}", label=Bold(Text("Next", context="week"))), *_list_texts(content.upcoming)
+                )
             )
         )
     if len(blocks) == 1:
         blocks.append(Paragraph(Text("Nothing happened.")))
-    blocks += _with_buttons(offer)
-    schedule_text = _often(rhythm, usual=is_default)
-    turnout = week.turnout()
+    blocks += _render_lines(tips)
+    schedule_text = _format_schedule(recurrence, is_default=is_default)
+    turnout = content.get_turnout()
     footnote = Text("{turnout} {often}", turnout=turnout, often=schedule_text) if turnout else schedule_text
-    balance = make_button(Text("Balance"), "report balance", week.group.id)
-    change = make_button(Text("Change digest"), "digest schedule", week.group.id)
+    balance = make_button(Text("Balance"), "report balance", content.group.id)
+    change = make_button(Text("Change digest"), "digest schedule", content.group.id)
     buttons: tuple[Button, ...] = (balance, change)
-    if week.decided.more or week.undecided.more or week.without_result.more:
-        buttons += (make_button(Text("All decisions"), "decision list", week.group.id),)
-    footnote = Text("{said} {sentence}", said=format_period(*week.period), sentence=footnote)
-    return (*blocks, Footnote(footnote), ButtonRow(buttons), _record(fingerprint))
+    if content.decided.omitted or content.undecided.omitted or content.inquorate.omitted:
+        buttons += (make_button(Text("All decisions"), "decision list", content.group.id),)
+    footnote = Text("{said} {sentence}", said=format_period(*content.period), sentence=footnote)
+    return (*blocks, Footnote(footnote), ButtonRow(buttons), _render_audit_footnote(audit_reference))
 
 
-def _with_buttons(items: tuple[Line, ...], *above: LazyText) -> Iterator[Block]:
+def _render_lines(lines: tuple[DigestLine, ...], *headings: LazyText) -> Iterator[Block]:
     """Render lines with their buttons. Consecutive lines without buttons share a paragraph."""
-    texts = [*above]
-    for line in items:
+    texts = [*headings]
+    for line in lines:
         texts.append(line.text)
         if line.buttons:
             yield Paragraph(join_lines(*texts))
             yield ButtonRow(
-                tuple(replace(button, about=button.about or line.text) for button in line.buttons)
+                tuple(replace(button, subject=button.subject or line.text) for button in line.buttons)
             )
             texts = []
     if texts:
         yield Paragraph(join_lines(*texts))
 
 
-def _often(rhythm: Recurrence | None, *, usual: bool) -> LazyText:
-    if rhythm is None:
+def _format_schedule(recurrence: Recurrence | None, *, is_default: bool) -> LazyText:
+    if recurrence is None:
         return Text("It comes only when you ask.")
-    return Text("Weekly, Monday 9:00.") if usual else Text("It comes {rhythm}.", rhythm=rhythm.words())
+    return (
+        Text("Weekly, Monday 9:00.")
+        if is_default
+        else Text("It comes {rhythm}.", rhythm=recurrence.describe())
+    )
 
 
 def render_schedule(
-    every: Recurrence | None, zone: str, due_at: datetime | None, unreached: Sequence[str]
+    recurrence: Recurrence | None, timezone: str, due_at: datetime | None, unreached: Sequence[str]
 ) -> tuple[Block, ...]:
     """Render the confirmation of a new schedule, naming the coordinators whom the digest cannot reach."""
     changed = Bold(Text("Changed:"))
-    if every is None or due_at is None:
+    if recurrence is None or due_at is None:
         return (Paragraph(Text("{changed} no more digests.", changed=changed)),)
     texts = [
-        Text("{changed} the digest comes {rhythm}.", changed=changed, rhythm=every.words()),
+        Text("{changed} the digest comes {rhythm}.", changed=changed, rhythm=recurrence.describe()),
         Text(
             "Time zone: {zone}. Next digest: {at}.",
-            zone=TimezoneCity(every.parts.zone or zone),
+            zone=TimezoneCity(recurrence.rrule.timezone or timezone),
             at=ShortDateTime(due_at),
         ),
     ]

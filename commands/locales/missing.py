@@ -8,29 +8,37 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.i18n.catalog import list_languages
-from commands.locales.update import Found, all_texts, read, texts_of, translations_of
+from commands.locales.update import (
+    MessageId,
+    build_template,
+    get_message_id,
+    list_translated_forms,
+    read_catalog,
+)
 
-SHOWN = 40
+MAX_LISTED = 40
 
 
-def untranslated(into: Iterable[str]) -> dict[Found, list[str]]:
+def list_untranslated(languages: Iterable[str]) -> dict[MessageId, list[str]]:
     """Map each message that is missing from one of the languages to the languages that lack it."""
-    template = [message for message in all_texts() if message.id]
-    missing: dict[Found, list[str]] = {}
-    for language in into:
+    template = [message for message in build_template() if message.id]
+    missing: dict[MessageId, list[str]] = {}
+    for language in languages:
         translated = {
-            (entry.context, texts_of(entry)) for entry in read(language) if all(translations_of(entry))
+            (entry.context, get_message_id(entry))
+            for entry in read_catalog(language)
+            if all(list_translated_forms(entry))
         }
         for message in template:
-            if (message.context, texts_of(message)) not in translated:
-                missing.setdefault(texts_of(message), []).append(language)
+            if (message.context, get_message_id(message)) not in translated:
+                missing.setdefault(get_message_id(message), []).append(language)
     return missing
 
 
 def main() -> None:
     """Print the first untranslated messages and their total number."""
-    missing = untranslated(list_languages()[1:])
-    for texts, lacking in list(missing.items())[:SHOWN]:
+    missing = list_untranslated(list_languages()[1:])
+    for texts, lacking in list(missing.items())[:MAX_LISTED]:
         print(f"not translated ({' '.join(lacking)}): {texts[0]}")
     if missing:
         print(

@@ -41,7 +41,7 @@ from commands.polls.handlers.opening import (
     consensus_calls,
     create,
     editing,
-    handover,
+    reassigning,
     translations,
 )
 from commands.polls.handlers.voting import (
@@ -55,11 +55,11 @@ from commands.polls.handlers.voting import (
     vote,
 )
 from commands.polls.open_letters import handlers as letters
-from commands.polls.open_letters.commands import ConfirmSignature, Sign, Strike
+from commands.polls.open_letters.commands import RemoveSignature, SignLetter, VerifySignature
 from commands.polls.open_letters.notifications import list_signature_inbox_items
-from commands.polls.open_letters.permissions import may_sign, may_strike
+from commands.polls.open_letters.permissions import require_can_sign, require_open_letter
 from commands.polls.summaries import calendars, digests, email_updates, minutes, participation
-from storage.polls import consequences, polls
+from storage.polls import binding_polls, polls
 from storage.polls import ties as stored_ties
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
@@ -69,55 +69,80 @@ feature = Feature[UnitOfWork](
     description=Text("polls: ask the group, vote, see what came out and why"),
     commands=(
         Handler(
-            commands.Open,
-            consensus_calls.ask_group,
-            suits={"like": permissions.is_over},
-            customize_form=create.window,
+            commands.OpenPoll,
+            consensus_calls.open_question,
+            suggestion_filters={"like": permissions.can_repeat},
+            customize_form=create.customize_new_poll_form,
         ),
         Handler(
-            commands.ConsensusCall,
-            consensus_calls.ask,
-            suits={"like": permissions.is_over},
-            customize_form=create.window,
+            commands.OpenCall,
+            consensus_calls.open_call,
+            suggestion_filters={"like": permissions.can_repeat},
+            customize_form=create.customize_new_poll_form,
         ),
         Handler(
-            commands.Vote,
-            vote.vote,
-            suits={"poll": vote.can_vote},
-            customize_form=vote.window,
-            alone=show.polls_to_vote_on,
+            commands.CastVote,
+            vote.cast_vote,
+            suggestion_filters={"poll": vote.can_cast_choice},
+            customize_form=vote.customize_vote_form,
+            overview=show.show_polls_to_vote_on,
             join_prompt=commands.VOTE_JOIN_PROMPT,
         ),
-        Handler(commands.Show, show.show),
-        Handler(commands.List, show.list_polls),
+        Handler(commands.ShowPoll, show.show_poll),
+        Handler(commands.ListPolls, show.list_polls),
         Handler(
-            commands.Amend, editing.amend, {"poll": permissions.may_amend}, customize_form=editing.edit_window
+            commands.EditPoll,
+            editing.edit_poll,
+            {"poll": permissions.require_can_reword},
+            customize_form=editing.customize_edit_form,
         ),
         Handler(
-            commands.Translate,
-            translations.translate,
+            commands.TranslatePoll,
+            translations.translate_poll,
             {"poll": permissions.require_can_edit},
-            customize_form=translations.window,
+            customize_form=translations.customize_translation_form,
         ),
         Handler(
-            commands.Extend, editing.extend, {"poll": permissions.may_extend}, undo=editing.close_as_before
+            commands.ExtendPoll,
+            editing.extend_poll,
+            {"poll": permissions.require_can_extend},
+            undo=editing.undo_extension,
         ),
-        Handler(commands.Close, close.close, {"poll": permissions.may_close}, alone=close.why_not_now),
-        Handler(commands.Withdraw, cancelling.withdraw, {"poll": permissions.require_can_cancel}),
-        Handler(commands.Reopen, cancelling.reopen, {"poll": permissions.may_reopen}),
-        Handler(commands.Nudge, reminders.nudge, {"poll": permissions.may_nudge}),
-        Handler(commands.Recuse, recusal.recuse, suits={"poll": permissions.can_vote}),
         Handler(
-            Sign,
-            letters.sign,
-            {"poll": may_sign},
-            customize_form=letters.window,
-            undo=letters.restore,
+            commands.ClosePoll,
+            close.close_poll_now,
+            {"poll": permissions.require_can_close},
+            overview=close.explain_close_refusal,
         ),
-        Handler(ConfirmSignature, letters.confirm, {"poll": may_strike}),
-        Handler(Strike, letters.strike, {"poll": may_strike}, undo=letters.restore),
-        Handler(commands.Handover, handover.hand_over, {"poll": permissions.require_can_hand_over}),
-        Handler(commands.Draw, ties.draw, {"poll": permissions.open_tie}, customize_form=ties.window),
+        Handler(commands.CancelPoll, cancelling.cancel_poll, {"poll": permissions.require_can_cancel}),
+        Handler(commands.ReopenPoll, cancelling.reopen_poll, {"poll": permissions.require_can_reopen}),
+        Handler(commands.RemindVoters, reminders.remind_voters, {"poll": permissions.require_can_remind}),
+        Handler(
+            commands.RecuseFromPoll,
+            recusal.recuse_from_poll,
+            suggestion_filters={"poll": permissions.can_vote},
+        ),
+        Handler(
+            SignLetter,
+            letters.sign_letter,
+            {"poll": require_can_sign},
+            customize_form=letters.customize_signature_form,
+            undo=letters.restore_signatures,
+        ),
+        Handler(VerifySignature, letters.verify_signature, {"poll": require_open_letter}),
+        Handler(
+            RemoveSignature,
+            letters.remove_signature,
+            {"poll": require_open_letter},
+            undo=letters.restore_signatures,
+        ),
+        Handler(commands.ReassignPoll, reassigning.reassign_poll, {"poll": permissions.require_can_reassign}),
+        Handler(
+            commands.BreakTie,
+            ties.announce_or_draw,
+            {"poll": permissions.get_unbroken_tie},
+            customize_form=ties.customize_draw_form,
+        ),
     ),
     jobs=(
         Job(models.OPEN_JOB, "poll", jobs.open_scheduled_poll, long_running=True),
@@ -133,30 +158,32 @@ feature = Feature[UnitOfWork](
     entities=(
         Lookup(
             "poll",
-            lookup.find,
-            lookup.suggest,
-            letter="P",
-            card=models.CARD,
-            which=Text("Which poll do you mean?"),
-            within={"removed members": removals.closed_with_their_votes},
-            began=lambda poll: poll.opens_at,
+            lookup.get_poll,
+            lookup.suggest_polls,
+            id_prefix="P",
+            card_kind=models.CARD_MESSAGE,
+            choice_prompt=Text("Which poll do you mean?"),
+            related_details={"removed members": removals.render_affected_decisions},
+            get_start_time=lambda poll: poll.opens_at,
         ),
     ),
     messages=(
-        MessageType(models.CARD, notifications.poll_card, begins=True, on_lists=True),
-        MessageType(models.RESULT, notifications.result_post, on_lists=True),
-        MessageType(models.DRAW, notifications.draw),
-        MessageType(models.REMINDER, notifications.channel_reminder),
+        MessageType(
+            models.CARD_MESSAGE, notifications.render_poll_card, starts_thread=True, to_mailing_lists=True
+        ),
+        MessageType(models.RESULT_MESSAGE, notifications.render_result_message, to_mailing_lists=True),
+        MessageType(models.DRAW_MESSAGE, notifications.render_draw_message),
+        MessageType(models.REMINDER_MESSAGE, notifications.render_reminder_message),
     ),
     listeners={
-        ChannelAdded: create.channel_added,
-        MemberDeactivated: departures.member_gone,
-        MembersChanged: eligibility.members_changed,
-        MembersRemoved: removals.members_removed,
-        RolesCounted: role_counts.roles_counted,
-        DatabaseRestored: revote.restored,
-        MembershipClaimed: eligibility.seat_given,
-        StakeholderChosen: role_counts.stakeholder_chosen,
+        ChannelAdded: create.post_cards_in_new_channel,
+        MemberDeactivated: departures.exclude_departed_voter,
+        MembersChanged: eligibility.update_rolls,
+        MembersRemoved: removals.handle_removed_members,
+        RolesCounted: role_counts.update_reserved_votes,
+        DatabaseRestored: revote.restart_open_polls,
+        MembershipClaimed: eligibility.merge_claimed_voter,
+        StakeholderChosen: role_counts.move_voter_to_stakeholder,
     },
     hooks=(
         hooks.inbox(
@@ -165,29 +192,33 @@ feature = Feature[UnitOfWork](
             notifications.list_tie_inbox_items,
             notifications.list_failure_inbox_items,
             list_signature_inbox_items,
-            precheck=(polls.in_state(PollStatus.OPEN), stored_ties.OPEN, consequences.FAILED),
+            precheck=(
+                polls.make_inbox_query(PollStatus.OPEN),
+                stored_ties.INBOX_QUERY,
+                binding_polls.INBOX_QUERY,
+            ),
         ),
         hooks.summary_items(
             {
-                SummarySection.DECIDED: digests.decided,
-                SummarySection.UNDECIDED: digests.undecided,
-                SummarySection.OPEN: digests.to_vote_on,
-                SummarySection.STANDING: digests.commented,
-                SummarySection.TOPICS: digests.topics,
-                SummarySection.COMING: digests.coming,
-                SummarySection.PARTICIPATION: participation.members_who_voted,
+                SummarySection.DECIDED: digests.list_decided_polls,
+                SummarySection.UNDECIDED: digests.list_undecided_polls,
+                SummarySection.OPEN: digests.list_polls_to_vote_on,
+                SummarySection.STATUS: digests.summarize_public_comments,
+                SummarySection.AGENDA_ITEMS: digests.list_agenda_suggestions,
+                SummarySection.UPCOMING: digests.list_upcoming_polls,
+                SummarySection.PARTICIPATION: participation.summarize_turnout,
             }
         ),
         hooks.minutes_lines(
-            {"poll.opened": minutes.minutes_of_opened, "poll.closed": minutes.minutes_of_closed}
+            {"poll.opened": minutes.make_opened_minutes_line, "poll.closed": minutes.make_closed_minutes_line}
         ),
-        hooks.calendar_events(calendars.dates),
-        hooks.email_updates(email_updates.results),
-        hooks.group_page(show.on_group_page),
-        hooks.stakeholder_shares(participation.shares),
+        hooks.calendar_events(calendars.list_deadline_events),
+        hooks.email_updates(email_updates.list_result_updates),
+        hooks.group_page(show.render_group_page_polls),
+        hooks.stakeholder_shares(participation.count_stakeholder_votes),
         hooks.permission_grant(show.can_open_ballot),
     ),
-    powers={
+    privileged_acts={
         "ballot.entered": PrivilegedAct(
             lambda n: Plural("{n} vote entered for somebody", "{n} votes entered for somebody", n=n)
         ),

@@ -37,70 +37,74 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Code, Text, join_or
-from bot.i18n.catalog import any_language
+from bot.i18n.catalog import find_any_language
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import TallyMethod
-from commands.polls.rules.threshold_input import read_quorum, read_threshold
-from commands.polls.rules.thresholds import Threshold, read_share
+from commands.polls.rules.threshold_input import parse_quorum_input, validate_threshold_text
+from commands.polls.rules.thresholds import Threshold, parse_share
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
-QUESTION = 300
-TEXT = 4000
-LINK = 500
-REASON = 2000
-CHOICE = 2300
+MAX_QUESTION_LENGTH = 300
+MAX_BACKGROUND_LENGTH = 4000
+MAX_LINK_LENGTH = 500
+MAX_REASON_LENGTH = 2000
+MAX_CHOICE_LENGTH = 2300
 """Long enough to name twenty options by their labels."""
-PARTS = 64_000
-RECUSAL_REASON = 500
+MAX_ITEM_LIST_LENGTH = 64_000
+MAX_RECUSAL_REASON_LENGTH = 500
 """Shorter than other reasons, because all reasons for recusal are shown together."""
-SOURCES = 1000
+MAX_SOURCES_LENGTH = 1000
 """The limit for the sources of a draw, and for their numbers."""
 
 
-Reason = Annotated[str, TextParam(description=Text("why"), label=Text("Why?"), max_length=REASON)]
-LongReason = Annotated[str, LongTextParam(description=Text("why"), label=Text("Why?"), max_length=REASON)]
-Read = Annotated[
+ReasonParam = Annotated[
+    str, TextParam(description=Text("why"), label=Text("Why?"), max_length=MAX_REASON_LENGTH)
+]
+LongReasonParam = Annotated[
+    str, LongTextParam(description=Text("why"), label=Text("Why?"), max_length=MAX_REASON_LENGTH)
+]
+TextDigestParam = Annotated[
     str, TextParam(description=Text("the digest of the text that was shown"), hidden=True, max_length=40)
 ]
 PageNumber = Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=100_000)]
-Quorum = Annotated[
+QuorumParam = Annotated[
     Fraction | int | Threshold | None,
     CustomParam(
         description=Text("how many must vote, or which share"),
-        parse=read_quorum,
+        parse=parse_quorum_input,
         hint=Text(
             "Write how many must vote: {examples}.",
             examples=join_or(Code("5"), Code("1/3"), Code("50%"), Code("majority")),
         ),
     ),
 ]
-_share = Text(
+_SHARE_HINT = Text(
     "Write a share of the members, such as {examples}.",
     examples=join_or(Code("1/3"), Code("50%"), Code("0.5")),
 )
-_threshold = Text(
+_THRESHOLD_HINT = Text(
     "Write how much is enough: {examples}.",
     examples=join_or(Code("2/3"), Code("60%"), Code(">1/2"), Code(">=2/3 of roll")),
 )
 
 
-_closes = DateTimeParam(
+_CLOSES_PARAM = DateTimeParam(
     description=Text("when it closes, usually in 7 days"),
     label=Text("Closes"),
-    no_end=Text(
+    no_end_error=Text(
         "Name the latest date, such as in 4 weeks. When everybody has voted, you can close it earlier."
     ),
 )
 
 
-class OfPoll(Command):
+class PollCommand(Command):
     """Base class of the commands that act on one poll."""
 
     poll: Annotated[Poll, EntityParam("poll", description=Text("which poll, such as P-1"))]
 
 
-class Asks(StrEnum):
+class CallType(StrEnum):
     """What a call asks for: consensus from members, or comments or signatures from the public."""
 
     CONSENSUS = "consensus"
@@ -108,7 +112,7 @@ class Asks(StrEnum):
     SIGNATURES = "signatures"
 
 
-class Answers(StrEnum):
+class ResponseTiming(StrEnum):
     """When the responses to public comments are published."""
 
     EACH = "each"
@@ -117,7 +121,7 @@ class Answers(StrEnum):
     """All at once, when the last one is written."""
 
 
-class Asked(Command):
+class PollTextCommand(Command):
     """Base class of the commands that take a question with its background and link.
 
     The texts besides the question correspond to `storage.polls.text_versions.ExtraPollTexts`.
@@ -125,14 +129,14 @@ class Asked(Command):
 
     question: Annotated[
         str,
-        TextParam(description=Text("what is asked"), label=Text("Question"), max_length=QUESTION),
+        TextParam(description=Text("what is asked"), label=Text("Question"), max_length=MAX_QUESTION_LENGTH),
     ]
     text: Annotated[
         str,
         LongTextParam(
             description=Text("background, shown in Details"),
             label=Text("Background"),
-            max_length=TEXT,
+            max_length=MAX_BACKGROUND_LENGTH,
             needs_name=True,
         ),
     ] = ""
@@ -141,13 +145,13 @@ class Asked(Command):
         TextParam(
             description=Text("a link to what it is about"),
             label=Text("Link"),
-            max_length=LINK,
+            max_length=MAX_LINK_LENGTH,
             syntax=Syntax.LINK,
         ),
     ] = ""
 
 
-class Asking(Asked):
+class NewPollCommand(PollTextCommand):
     """Base class of the commands that put a new question to the group."""
 
     permission = Permission.FACILITATOR
@@ -159,13 +163,13 @@ class Asking(Asked):
             description=Text("its parts, one per line"),
             label=Text("Parts"),
             hint=Text("One per line. Longer texts: on the web."),
-            max_length=PARTS,
+            max_length=MAX_ITEM_LIST_LENGTH,
             syntax=Syntax.LIST,
             needs_name=True,
         ),
     ] = ""
 
-    closes: Annotated[datetime | None, _closes] = None
+    closes: Annotated[datetime | None, _CLOSES_PARAM] = None
     kind: Annotated[
         str,
         TextParam(description=Text("the kind of poll, as the rules name it"), max_length=30, needs_name=True),
@@ -175,7 +179,7 @@ class Asking(Asked):
         BoolParam(
             description=Text("notify everyone who can vote by a role?"),
             label=Text("Options"),
-            tick=Text("Mention everyone who can vote"),
+            checkbox_label=Text("Mention everyone who can vote"),
         ),
     ] = False
     like: Annotated[
@@ -186,7 +190,7 @@ class Asking(Asked):
     )
 
 
-class Open(Asking):
+class OpenPoll(NewPollCommand):
     path = "poll open"
     aliases: ClassVar[tuple[str, ...]] = ("poll create",)
     description = Text("Ask the group a question")
@@ -233,20 +237,20 @@ class Open(Asking):
                 (VotingMethod.RANKED, "ranked choice, ranking, rank, preferential, irv, rcv, stv"),
                 (VotingMethod.SCORE, "scoring, rating, dot, dots, dot voting"),
                 (VotingMethod.AVAILABILITY, "doodle"),
-                (VotingMethod.FIST, "fist to five, fist of five"),
+                (VotingMethod.FIST_TO_FIVE, "fist to five, fist of five"),
             ),
-            usual=Text("Our usual way"),
+            default_label=Text("Our usual way"),
         ),
     ] = None
     opens: Annotated[
         datetime | None,
         DateTimeParam(
-            description=Text("when it opens, usually now"), purpose=DayBoundary.START, needs_name=True
+            description=Text("when it opens, usually now"), boundary=DayBoundary.START, needs_name=True
         ),
     ] = None
     closes: Annotated[
         datetime | None,
-        replace(_closes, start_param="opens"),
+        replace(_CLOSES_PARAM, start_param="opens"),
     ] = None
     every: Annotated[
         Recurrence | None,
@@ -263,32 +267,41 @@ class Open(Asking):
     secret: Annotated[
         bool | None,
         BoolParam(
-            description=Text("are the votes secret?"), label=Text("Options"), tick=Text("Secret ballot")
+            description=Text("are the votes secret?"),
+            label=Text("Options"),
+            checkbox_label=Text("Secret ballot"),
         ),
     ] = None
     advisory: Annotated[
         bool,
-        BoolParam(description=Text("is it only advice?"), label=Text("Options"), tick=Text("Advisory only")),
+        BoolParam(
+            description=Text("is it only advice?"),
+            label=Text("Options"),
+            checkbox_label=Text("Advisory only"),
+        ),
     ] = False
     binding: Annotated[bool | None, BoolParam(description=Text("does the result bind the group?"))] = None
-    quorum: Quorum = None
+    quorum: QuorumParam = None
     threshold: Annotated[
-        str, CustomParam(description=Text("how many must agree"), parse=read_threshold, hint=_threshold)
+        str,
+        CustomParam(
+            description=Text("how many must agree"), parse=validate_threshold_text, hint=_THRESHOLD_HINT
+        ),
     ] = ""
     group_quorum: Annotated[
         Fraction | None,
         CustomParam(
             description=Text("how many of each stakeholder group must take part"),
-            parse=read_share,
-            hint=_share,
+            parse=parse_share,
+            hint=_SHARE_HINT,
         ),
     ] = None
     group_threshold: Annotated[
         str,
         CustomParam(
             description=Text("how many of each stakeholder group must agree"),
-            parse=read_threshold,
-            hint=_threshold,
+            parse=validate_threshold_text,
+            hint=_THRESHOLD_HINT,
         ),
     ] = ""
     groups: Annotated[
@@ -316,7 +329,7 @@ class Open(Asking):
     ] = False
 
 
-class ConsensusCall(Asking):
+class OpenCall(NewPollCommand):
     path = "call"
     description = Text("Ask for consensus: members who do not reply count as agreeing")
     title = Text("Call for consensus")
@@ -327,17 +340,20 @@ class ConsensusCall(Asking):
         NewMenuItem(
             Text("Call for comments"),
             Text("Everybody can answer, also without an account."),
-            (("asks", Asks.COMMENTS.value),),
+            (("asks", CallType.COMMENTS.value),),
             order=2,
         ),
         NewMenuItem(
             Text("Call for consensus"),
             Text("Members who do not reply count as agreeing."),
-            (("asks", Asks.CONSENSUS.value),),
+            (("asks", CallType.CONSENSUS.value),),
             order=5,
         ),
         NewMenuItem(
-            Text("Open letter"), Text("Everybody can sign it."), (("asks", Asks.SIGNATURES.value),), order=6
+            Text("Open letter"),
+            Text("Everybody can sign it."),
+            (("asks", CallType.SIGNATURES.value),),
+            order=6,
         ),
     )
 
@@ -347,35 +363,36 @@ class ConsensusCall(Asking):
             description=Text("what is proposed"),
             label=Text("Proposal"),
             hint=Text("Members who do not reply count as agreeing."),
-            max_length=QUESTION,
+            max_length=MAX_QUESTION_LENGTH,
         ),
     ]
     asks_: Annotated[
-        Asks,
+        CallType,
         ChoiceParam(
             description=Text("everybody for comments, or members for consensus"),
             label=Text("Who is asked?"),
-            choices=Asks,
+            choices=CallType,
             labels=(
-                (Asks.CONSENSUS, Text("Members, for consensus")),
-                (Asks.COMMENTS, Text("Everybody, for comments")),
-                (Asks.SIGNATURES, Text("Everybody, to sign")),
+                (CallType.CONSENSUS, Text("Members, for consensus")),
+                (CallType.COMMENTS, Text("Everybody, for comments")),
+                (CallType.SIGNATURES, Text("Everybody, to sign")),
             ),
             aliases=(
-                (Asks.COMMENTS, "comment, public comment, public comments"),
-                (Asks.SIGNATURES, "signature, sign, to sign, signatories"),
+                (CallType.COMMENTS, "comment, public comment, public comments"),
+                (CallType.SIGNATURES, "signature, sign, to sign, signatories"),
             ),
         ),
-    ] = Asks.CONSENSUS
+    ] = CallType.CONSENSUS
     answers: Annotated[
-        Answers, ChoiceParam(description=Text("to comments: each at once, or all together"), choices=Answers)
-    ] = Answers.EACH
+        ResponseTiming,
+        ChoiceParam(description=Text("to comments: each at once, or all together"), choices=ResponseTiming),
+    ] = ResponseTiming.EACH
 
 
 VOTE_JOIN_PROMPT = JoinPrompt(Text("Only members can vote."), Text("Your vote waits for that."))
 
 
-class Vote(Command):
+class CastVote(Command):
     path = "poll vote"
     description = Text("Vote in an open poll")
     title = Text("Vote")
@@ -392,34 +409,34 @@ class Vote(Command):
         TextParam(
             description=Text("your answer, or several with commas"),
             label=Text("Your answer"),
-            max_length=CHOICE,
-            keep=False,
+            max_length=MAX_CHOICE_LENGTH,
+            save_in_draft=False,
             bare=True,
         ),
     ]
-    reason: LongReason = ""
+    reason: LongReasonParam = ""
     for_: Annotated[
         PersonRef | None,
         PersonParam(
             description=Text("whose vote came by phone or e-mail"), label=Text("For whom?"), needs_name=True
         ),
     ] = None
-    read: Read = ""
+    read: TextDigestParam = ""
     place: Annotated[int, IntParam(description=Text("from which place on a window goes on"), hidden=True)] = 0
 
 
-class Part(StrEnum):
+class PollSection(StrEnum):
     """A section that `/poll show` can display instead of the details."""
 
     VOTERS = "voters"
     VOTES = "votes"
     MINUTES = "minutes"
     OBJECTIONS = "objections"
-    PARTS = "parts"
+    ITEMS = "parts"
     FILE = "file"
 
 
-class Show(OfPoll):
+class ShowPoll(PollCommand):
     path = "poll show"
     aliases = (
         "results",
@@ -432,29 +449,29 @@ class Show(OfPoll):
     entry_points = (Page("P-"), Modal())
 
     part: Annotated[
-        Part | None,
+        PollSection | None,
         ChoiceParam(
             description=Text("only this part of it"),
-            choices=Part,
+            choices=PollSection,
             labels=(
-                (Part.VOTERS, Text("voters: who can vote")),
-                (Part.VOTES, Text("votes: who voted what")),
-                (Part.MINUTES, Text("minutes: the text for the minutes")),
-                (Part.OBJECTIONS, Text("objections: all of them")),
-                (Part.PARTS, Text("parts: each with its outcome")),
-                (Part.FILE, Text("file: all votes, to count them again")),
+                (PollSection.VOTERS, Text("voters: who can vote")),
+                (PollSection.VOTES, Text("votes: who voted what")),
+                (PollSection.MINUTES, Text("minutes: the text for the minutes")),
+                (PollSection.OBJECTIONS, Text("objections: all of them")),
+                (PollSection.ITEMS, Text("parts: each with its outcome")),
+                (PollSection.FILE, Text("file: all votes, to count them again")),
             ),
             aliases=(
-                (Part.VOTERS, "who, participants"),
-                (Part.VOTES, "ballots"),
-                (Part.FILE, "csv, export, download"),
+                (PollSection.VOTERS, "who, participants"),
+                (PollSection.VOTES, "ballots"),
+                (PollSection.FILE, "csv, export, download"),
             ),
         ),
     ] = None
     page: PageNumber = 1
 
 
-class List(Command):
+class ListPolls(Command):
     path = "poll list"
     aliases = (
         "polls",
@@ -489,7 +506,7 @@ class List(Command):
     page: PageNumber = 1
 
 
-class Amend(Asked, OfPoll):
+class EditPoll(PollTextCommand, PollCommand):
     path = "poll amend"
     aliases = ("poll edit",)
     description = Text("Edit a question, and ask for new votes")
@@ -499,26 +516,29 @@ class Amend(Asked, OfPoll):
     form = FormSpec(Text("Save"), ("question", "options", "text", "reason", "spelling"))
 
     question: Annotated[
-        str, TextParam(description=Text("the new question"), label=Text("Question"), max_length=QUESTION)
+        str,
+        TextParam(
+            description=Text("the new question"), label=Text("Question"), max_length=MAX_QUESTION_LENGTH
+        ),
     ] = ""
-    reason: Reason = ""
+    reason: ReasonParam = ""
     options: Annotated[
         tuple[str, ...],
         ListParam(description=Text("the new answers"), label=Text("Answers"), max_items=25, max_length=100),
     ] = ()
-    quorum: Quorum = None
+    quorum: QuorumParam = None
     spelling: Annotated[
         bool,
         BoolParam(
             description=Text("is it only the spelling? Then votes are kept"),
             label=Text("Options"),
-            tick=Text("Only the spelling"),
+            checkbox_label=Text("Only the spelling"),
             hint=Text("Votes are kept. Everybody can see what you changed."),
         ),
     ] = False
 
 
-class Close(OfPoll):
+class ClosePoll(PollCommand):
     path = "poll close"
     description = Text("Close a poll now, if its result is certain")
     title = Text("Close now")
@@ -531,7 +551,7 @@ class Close(OfPoll):
     )
 
 
-class Extend(OfPoll):
+class ExtendPoll(PollCommand):
     path = "poll extend"
     aliases = ("poll until",)
     description = Text("Give a poll more time, once")
@@ -541,12 +561,14 @@ class Extend(OfPoll):
 
     until: Annotated[
         datetime,
-        DateTimeParam(description=Text("when it closes then"), label=Text("New date"), moves="closes_at"),
+        DateTimeParam(
+            description=Text("when it closes then"), label=Text("New date"), reschedules="closes_at"
+        ),
     ]
-    reason: Reason
+    reason: ReasonParam
 
 
-class Withdraw(OfPoll):
+class CancelPoll(PollCommand):
     path = "poll withdraw"
     aliases = ("poll cancel", "election cancel")
     description = Text("Cancel a poll without a result")
@@ -558,10 +580,10 @@ class Withdraw(OfPoll):
         Text("Cancel this poll? Its votes are kept."), when=ConfirmWhen.IMPLICIT | ConfirmWhen.BATCH
     )
 
-    reason: LongReason = ""
+    reason: LongReasonParam = ""
 
 
-class Reopen(OfPoll):
+class ReopenPoll(PollCommand):
     path = "poll reopen"
     description = Text("Take back that a poll was cancelled")
     title = Text("Open again")
@@ -569,7 +591,7 @@ class Reopen(OfPoll):
     example = "/poll P-1 reopen"
 
 
-class Nudge(OfPoll):
+class RemindVoters(PollCommand):
     path = "poll nudge"
     aliases = ("poll remind",)
     description = Text("Remind people of an open poll")
@@ -578,7 +600,7 @@ class Nudge(OfPoll):
     example = "/poll P-1 remind"
 
 
-class Recuse(OfPoll):
+class RecuseFromPoll(PollCommand):
     path = "poll recuse"
     description = Text("Give up your vote because of an interest")
     title = Text("Step aside")
@@ -589,13 +611,15 @@ class Recuse(OfPoll):
     reason: Annotated[
         str,
         TextParam(
-            description=Text("why, for everybody to read"), label=Text("Why?"), max_length=RECUSAL_REASON
+            description=Text("why, for everybody to read"),
+            label=Text("Why?"),
+            max_length=MAX_RECUSAL_REASON_LENGTH,
         ),
     ] = ""
     sure: Annotated[bool, BoolParam(description=Text("yes: give up your vote without the window"))] = False
 
 
-class Handover(OfPoll):
+class ReassignPoll(PollCommand):
     path = "poll handover"
     aliases = ("poll to",)
     description = Text("Let another facilitator look after a poll")
@@ -608,7 +632,7 @@ class Handover(OfPoll):
     ]
 
 
-class Draw(OfPoll):
+class BreakTie(PollCommand):
     path = "poll draw"
     description = Text("Break a tie by a draw that everybody can check")
     title = Text("Break the tie")
@@ -623,24 +647,24 @@ class Draw(OfPoll):
             description=Text("the sources, or their numbers once they are out, separated by |"),
             label=Text("Public sources"),
             hint=Text("Numbers that nobody knows yet, such as a lottery."),
-            max_length=SOURCES,
+            max_length=MAX_SOURCES_LENGTH,
         ),
     ]
 
 
-def read_language(typed: str) -> str:
+def parse_poll_language(raw: str) -> str:
     """Return the code of a named language, even one that the bot has no catalogue for.
 
     Raises:
         ParseError: The language is unknown.
     """
-    if code := any_language(typed):
+    if code := find_any_language(raw):
         return code
-    text = Text("I do not know the language “{typed}”. Try its English name.", typed=typed)
+    text = Text("I do not know the language “{typed}”. Try its English name.", typed=raw)
     raise ParseError(text)
 
 
-class Translate(OfPoll):
+class TranslatePoll(PollCommand):
     path = "poll translate"
     description = Text("Translate a question for other readers")
     title = Text("Add translation")
@@ -653,7 +677,7 @@ class Translate(OfPoll):
         CustomParam(
             description=Text("the language of the translation"),
             label=Text("Language"),
-            parse=read_language,
+            parse=parse_poll_language,
             hint=Text("Such as French or Swahili."),
             max_length=60,
             syntax=Syntax.KEYWORD,
@@ -664,7 +688,7 @@ class Translate(OfPoll):
         TextParam(
             description=Text("the question in that language"),
             label=Text("Question"),
-            max_length=QUESTION,
+            max_length=MAX_QUESTION_LENGTH,
         ),
     ]
     options: Annotated[
@@ -678,5 +702,8 @@ class Translate(OfPoll):
         ),
     ] = ()
     text: Annotated[
-        str, LongTextParam(description=Text("its background"), label=Text("Background"), max_length=TEXT)
+        str,
+        LongTextParam(
+            description=Text("its background"), label=Text("Background"), max_length=MAX_BACKGROUND_LENGTH
+        ),
     ] = ""

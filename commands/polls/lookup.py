@@ -11,8 +11,8 @@ from bot.errors import not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text
-from bot.i18n.translated import in_all_languages
-from bot.models.arguments import PART
+from bot.i18n.translated import list_text_versions
+from bot.models.arguments import ITEM_SUFFIX
 from bot.models.interactions import Suggestion, SystemActor
 from commands.polls.views import lists
 from storage.db.normalize import normalize_name
@@ -22,11 +22,11 @@ from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-SUGGESTED = 25
-_SHORT = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{PART})?)"
+MAX_POLL_SUGGESTIONS = 25
+_SHORT_ID_PATTERN = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{ITEM_SUFFIX})?)"
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Poll:
+def get_poll(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Poll:
     """Return the poll that a short id or a button's key refers to.
 
     One query also loads the caller's roll entry and vote. Jobs can find the polls of any group, and lock them.
@@ -35,58 +35,68 @@ def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Poll:
         CommandError: The group has no such poll.
     """
     poll = None
-    if ctx.request.actor is SystemActor.CLOCK:
-        poll = polls.find_and_lock(ctx.tx, typed)
+    if ctx.request.actor is SystemActor.SCHEDULER:
+        poll = polls.find_and_lock(ctx.tx, raw)
     elif is_key:
-        poll = polls.find_by_key(ctx.tx, ctx.group.id, typed, ctx.person.id)
-    elif match := re.fullmatch(_SHORT, typed.strip()):
-        poll = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), ctx.person.id, match[2][1:])
+        poll = polls.find_by_key(ctx.tx, ctx.group.id, raw, ctx.person_id.id)
+    elif match := re.fullmatch(_SHORT_ID_PATTERN, raw.strip()):
+        poll = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), ctx.person_id.id, match[2][1:])
     if poll is None:
-        text = Text("There is no poll “{typed}” in this group.", typed=typed)
+        text = Text("There is no poll “{typed}” in this group.", typed=raw)
         show = Button(Text("Show polls"), "poll list")
         raise not_found(Text("That poll is not in this group.") if is_key else text, show)
     return poll
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_polls(
+    ctx: CommandContext[UnitOfWork], raw: str, is_suitable: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest polls that match a short id or words of the question.
 
     Open polls come first, and among them those that need the caller's vote. Then the newest come first.
     """
     if ctx.group_or_none is None:
         return ()
-    query = normalize_name(typed)
-    match = re.fullmatch(_SHORT, query.rstrip("."))
+    query = normalize_name(raw)
+    match = re.fullmatch(_SHORT_ID_PATTERN, query.rstrip("."))
     if match and "." in query:  # A dot after a short id asks for the items of that poll.
         parent = polls.find_by_number(ctx.tx, ctx.group.id, int(match[1]), None)
-        items = polls.list_items(ctx.tx, parent.id, ctx.person.id) if parent else ()
+        items = polls.list_items(ctx.tx, parent.id, ctx.person_id.id) if parent else ()
         matching_items = (
-            item for item in items if f"{item.part}.".startswith(f"{match[2]}."[1:]) and suits(item)
+            item
+            for item in items
+            if f"{item.item_number}.".startswith(f"{match[2]}."[1:]) and is_suitable(item)
         )
-        return [Suggestion(item.short, lists.label(item)) for item in islice(matching_items, SUGGESTED)]
+        return [
+            Suggestion(item.short_id, lists.format_poll_suggestion(item))
+            for item in islice(matching_items, MAX_POLL_SUGGESTIONS)
+        ]
     # Open polls are listed separately, because they may be older than the newest polls.
     by_id = {
         poll.id: poll
         for state in (PollStatus.OPEN, None)
-        for poll in polls.list_polls(ctx.tx, ctx.group.id, state, ctx.person.id, 4 * SUGGESTED)
+        for poll in polls.list_polls(ctx.tx, ctx.group.id, state, ctx.person_id.id, 4 * MAX_POLL_SUGGESTIONS)
     }
     matches = [
         poll
         for poll in by_id.values()
         if not query
         or (match and str(poll.number).startswith(match[1]))
-        or poll.short.casefold().startswith(query)
-        or any(query in normalize_name(question) for question in in_all_languages(poll.question))
+        or poll.short_id.casefold().startswith(query)
+        or any(query in normalize_name(question) for question in list_text_versions(poll.question))
     ]
-    matches = [poll for poll in matches if suits(poll)]
+    matches = [poll for poll in matches if is_suitable(poll)]
     matches.sort(
-        key=lambda poll: (poll.state != PollStatus.OPEN, poll.voted or poll.place is None, -poll.number)
+        key=lambda poll: (poll.state != PollStatus.OPEN, poll.has_voted or poll.voter is None, -poll.number)
     )
-    return [Suggestion(poll.short, lists.label(poll)) for poll in matches[:SUGGESTED]]
+    return [
+        Suggestion(poll.short_id, lists.format_poll_suggestion(poll))
+        for poll in matches[:MAX_POLL_SUGGESTIONS]
+    ]
 
 
 def list_polls_awaiting_vote(
-    ctx: CommandContext[UnitOfWork], *, also_edited: bool = False
+    ctx: CommandContext[UnitOfWork], *, include_edited: bool = False
 ) -> tuple[list[tuple[Poll, str]], list[Poll]]:
     """List the open polls that need the caller's attention, in all their groups.
 
@@ -100,14 +110,18 @@ def list_polls_awaiting_vote(
         Those polls, each with its group's name ("" for the current group), and the open polls that the
             caller proposed.
     """
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return [], []
-    on_roll, proposed = polls.open_for(ctx.tx, ctx.person.id)
-    objected_ids = participation.objected_to(ctx.tx, ctx.person.id) if on_roll else ()
+    on_roll, proposed = polls.list_open_for_person(ctx.tx, ctx.person_id.id)
+    objected_ids = participation.list_objected_poll_ids(ctx.tx, ctx.person_id.id) if on_roll else ()
     awaiting = [
         (poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
         for poll in on_roll
-        if (not poll.voted or (poll.place and poll.place.entered_by) or (also_edited and _is_edited(poll)))
+        if (
+            not poll.has_voted
+            or (poll.voter and poll.voter.entered_by)
+            or (include_edited and _is_edited(poll))
+        )
         and ctx.now < poll.closes_at
         and poll.id not in objected_ids
     ]
@@ -115,4 +129,4 @@ def list_polls_awaiting_vote(
 
 
 def _is_edited(poll: Poll) -> bool:
-    return poll.corrected_at is not None or (poll.place is not None and poll.place.changed_seq > 0)
+    return poll.corrected_at is not None or (poll.voter is not None and poll.voter.changed_seq > 0)

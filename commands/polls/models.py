@@ -15,18 +15,18 @@ from bot.i18n import LazyText, Text, TextArg
 from commands.polls.rules.poll_rules import PollRules, RollSize
 from commands.polls.rules.results import PollResult
 from storage.elections import Candidate
-from storage.objections.comments import Heard
+from storage.objections.comments import CommentCounts
 from storage.objections.objections import PollObjections
-from storage.polls.polls import Change, Poll, PollBase
-from storage.polls.signatures import Signed
-from storage.polls.states import ChangeKind, PollStatus
+from storage.polls.polls import Poll, PollBase, PollChange
+from storage.polls.signatures import SignatureCounts
+from storage.polls.states import PollChangeKind, PollStatus
 from storage.polls.ties import PollTie
 
 # The kinds of messages. The subject of a result is `Poll.result_subject`; that of the others is the poll's key.
-CARD: Final = "poll card"
-RESULT: Final = "poll result"
-DRAW: Final = "poll draw"
-REMINDER: Final = "poll reminder"
+CARD_MESSAGE: Final = "poll card"
+RESULT_MESSAGE: Final = "poll result"
+DRAW_MESSAGE: Final = "poll draw"
+REMINDER_MESSAGE: Final = "poll reminder"
 
 MIN_DURATION_FOR_REMINDER = timedelta(days=1)
 """A poll has a reminder only if it is open for longer than this."""
@@ -43,7 +43,7 @@ FINALIZE_CANCELLATION_JOB: Final = "poll forget"
 
 
 @frozen(kw_only=True)
-class Edit:
+class PollEdit:
     """A change to a poll's texts, as it is reported to those who had voted. Field names are stored as JSON keys."""
 
     was: Mapping[str, str | Sequence[str]] = field(default_factory=dict)
@@ -62,18 +62,18 @@ class Edit:
         return json.dumps(asdict(self), ensure_ascii=False)
 
     @staticmethod
-    def from_json(stored: str) -> Edit:
+    def from_json(stored: str) -> PollEdit:
         """Parse the output of `to_json`. An empty string gives an empty edit."""
-        return Edit(**json.loads(stored or "{}"))
+        return PollEdit(**json.loads(stored or "{}"))
 
 
 @frozen
-class CommentMailed(Event):
+class ListCommentReceived(Event):
     """A post on a mailing list commented on a poll. The caller is its claimed, unverified sender."""
 
     poll: Poll
     text: str
-    post: str
+    replies_to: str
     """The reference of the message that the post replies to."""
 
 
@@ -83,14 +83,14 @@ class VoteChanged(Event):
 
     poll: Poll
     participant: int
-    was: str | None
+    old_objection: str | None
     """The reason of the previous vote if it was an objection, otherwise None."""
-    now: str | None
+    new_objection: str | None
     """The reason of the new vote if it is an objection, otherwise None."""
 
 
 @frozen
-class ConsequenceDue(Event):
+class BindingPollEnded(Event):
     """A poll with a `purpose` has ended, and any tie is broken. The feature that owns the purpose acts on it.
 
     The context is in the poll's group and has the proposer's latest membership, which may have ended.
@@ -108,7 +108,7 @@ class ConsequenceDue(Event):
     """Whether enough members voted for the result to be a decision, whichever way it went."""
     passed_over: tuple[int, ...] = ()
     """For a ranking that passed, the indexes of the options that would have won but for a seat limit."""
-    behind: tuple[tuple[int, ...], ...] = ()
+    runners_up: tuple[tuple[int, ...], ...] = ()
     """The indexes of the other options, best first. Tied options share a tuple."""
 
 
@@ -119,7 +119,7 @@ class PollReopened(Event):
     poll: Poll
 
 
-def is_over(poll: PollBase) -> bool:
+def has_ended(poll: PollBase) -> bool:
     """Return whether a poll is closed or cancelled."""
     return poll.state in (PollStatus.CLOSED, PollStatus.WITHDRAWN)
 
@@ -128,52 +128,56 @@ def is_over(poll: PollBase) -> bool:
 class PollOutcome:
     """What became of a poll. Every card, list, page and email uses this wording."""
 
-    word: LazyText
+    label: LazyText
     """A short label without a full stop: "Passed", "Nairobi", "Set aside on appeal"."""
-    text: LazyText
+    explanation: LazyText
     """The reason for the outcome, in complete sentences written by the bot."""
-    tone: Tone = Tone.OVER
+    tone: Tone = Tone.NEUTRAL
     adopted: bool | None = None
     """Whether the group adopted the proposal. None if it gave no answer: a tie, a non-binding result, or a
     decision that was set aside.
     """
-    why: Quote | None = None
+    rationale: Quote | None = None
     """The words of the person who determined, set aside or cancelled it. They may lack a full stop."""
-    levels: LazyText | None = None
+    consensus_levels: LazyText | None = None
     """The items at each level of consensus, if the levels differ: "Full consensus: 1 to 25. Consensus: 26"."""
-    decision: str = ""
+    decision_short_id: str = ""
     """The short id of the resulting decision, such as D-1, or "" if there is none."""
     result: PollResult | None = None
     """The counted votes, as far as the viewer may see them."""
-    stands_alone: bool = False
+    is_self_contained: bool = False
     """Whether the label makes sense without the question, as when it says who was elected to what."""
 
-    def headline(self, question: TextArg) -> LazyText:
+    def format_headline(self, question: TextArg) -> LazyText:
         """Format a push notification or an email subject: "Passed: Adopt the draft"."""
         return (
-            self.word if self.stands_alone else Text("{word}: {question}", word=self.word, question=question)
+            self.label
+            if self.is_self_contained
+            else Text("{word}: {question}", word=self.label, question=question)
         )
 
     @property
-    def line(self) -> StatusLine:
+    def status_line(self) -> StatusLine:
         """The label and the explanation as a status line."""
-        return StatusLine(Text("{word}.", word=self.word), self.text, self.tone)
+        return StatusLine(Text("{word}.", word=self.label), self.explanation, self.tone)
 
     @property
     def blocks(self) -> tuple[Block, ...]:
         """The status line, followed by the rationale if there is one."""
-        return (self.line, self.why) if self.why else (self.line,)
+        return (self.status_line, self.rationale) if self.rationale else (self.status_line,)
 
     @property
-    def brief(self) -> LazyText:
+    def short_text(self) -> LazyText:
         """The label as a sentence, for lists: "Passed." Differing levels of consensus follow it."""
-        label = Text("{word}.", word=self.word)
-        return Text("{word} {text}", word=label, text=self.levels) if self.levels else label
+        label = Text("{word}.", word=self.label)
+        return (
+            Text("{word} {text}", word=label, text=self.consensus_levels) if self.consensus_levels else label
+        )
 
     @property
-    def full(self) -> LazyText:
+    def full_text(self) -> LazyText:
         """The label and the explanation as running text: "Passed. Yes: 5. No: 2"."""
-        return Text("{word} {text}", word=Text("{word}.", word=self.word), text=self.text)
+        return Text("{word} {text}", word=Text("{word}.", word=self.label), text=self.explanation)
 
 
 @frozen(kw_only=True)
@@ -182,84 +186,84 @@ class PollDetails:
 
     poll: Poll
     rules: PollRules
-    opener: str
+    proposer_name: str
     roll: tuple[RollSize, ...]
     """The size of each stakeholder group on the roll. Empty until the poll opens."""
-    voted: Mapping[str, int]
+    votes_by_stakeholder: Mapping[str, int]
     """The number of counted votes in each stakeholder group."""
-    needed: int
+    votes_needed: int
     """The number of votes that the poll currently needs, or 0 unless it is open."""
     result: PollResult | None
     """The interim or final result, or None while it is hidden."""
-    raised: PollObjections
+    objections: PollObjections
     is_forming: bool
     """Whether someone who joins the group now can still vote in the poll."""
     is_translated: bool
     """Whether the card shows a translation instead of the authoritative text."""
-    usually_binds: bool
+    is_binding_by_default: bool
     """Whether polls are normally binding in this group. Cards mention only the exception."""
     outcome: PollOutcome | None
     """The outcome, or None until the poll has ended."""
-    last_time: PollOutcome | None
+    previous_outcome: PollOutcome | None
     """For an open check-in, the outcome of the previous round, if anyone voted in it."""
-    changes: tuple[Change, ...]
-    charter: int
+    changes: tuple[PollChange, ...]
+    charter_version: int
     """The version of the charter that governs the poll, or 0 for a non-binding poll with its own rules."""
     tie: PollTie | None
     """The tie in which the poll ended, if a draw can break it or has done so."""
-    declared: int
+    interest_count: int
     """The number of members who declared an interest in the poll."""
-    recused: int
-    left: int
+    recusal_count: int
+    departure_count: int
     """The number of voters who left the channel during the vote."""
-    heard: Heard | None
+    comment_counts: CommentCounts | None
     """For a public comment period, the comments so far."""
-    signed: Signed | None
+    signature_counts: SignatureCounts | None
     """For an open letter, the signatures so far."""
     candidates: tuple[Candidate, ...] = ()
     """The candidates, if the poll is an election."""
-    handed: tuple[tuple[str, str], ...]
+    reassignments: tuple[tuple[str, str], ...]
     """The names of the previous and the new manager, for each reassignment."""
 
     @property
-    def is_over(self) -> bool:
+    def has_ended(self) -> bool:
         """Whether the poll is closed or cancelled."""
-        return is_over(self.poll)
+        return has_ended(self.poll)
 
     @property
     def is_undone(self) -> bool:
         """Whether posting the poll was undone, so that its card is deleted."""
-        return any(change.kind == ChangeKind.UNDONE for change in self.changes)
+        return any(change.kind == PollChangeKind.UNDONE for change in self.changes)
 
     @property
-    def seats(self) -> int:
+    def eligible_count(self) -> int:
         """The number of people who can vote."""
         return sum(size.seats for size in self.roll)
 
     @property
-    def turnout(self) -> int:
+    def vote_count(self) -> int:
         """The number of people who have voted."""
-        return sum(self.voted.values())
+        return sum(self.votes_by_stakeholder.values())
 
 
 @frozen
-class OwnVote:
+class CallerVote:
     """The caller's own vote in a poll, with any recusal or alternate."""
 
     choice: str | None
     """The stored choice. None if they have not voted, and "" for a secret vote that is not shown."""
-    recused: bool = False
-    instead: str = ""
+    is_recused: bool = False
+    alternate_name: str = ""
     """The name of the alternate who votes for the caller, if any."""
-    stands_for: str = ""
+    alternate_for: str = ""
     """The name of the member for whom the caller votes as an alternate, if any."""
-    changed: Sequence[LazyText] = ()
+    edit_notices: Sequence[LazyText] = ()
     """Descriptions of the edits made since the caller voted."""
 
 
-def is_late(poll: PollBase, at: datetime) -> bool:
+def is_card_late(poll: PollBase, now: datetime) -> bool:
     """Return whether an open poll has less than half of its time left.
 
     If its card is only posted by then, the proposer is offered an extension.
     """
-    return poll.state == PollStatus.OPEN and at - poll.opens_at > poll.closes_at - at
+    return poll.state == PollStatus.OPEN and now - poll.opens_at > poll.closes_at - now

@@ -12,75 +12,81 @@ from bot.framework.context import CommandContext, MessageContext
 from bot.framework.feature import passes_guard
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Text
-from bot.i18n.input_words import reading_in
+from bot.i18n.input_words import use_input_languages
 from bot.models.interactions import MessageContent
 from bot.models.members import Group
 from bot.rendering.phrases import with_group_name
-from commands.polls.handlers.closing.announcing import thread_of_card
+from commands.polls.handlers.closing.announcing import get_card_thread
 from commands.polls.handlers.closing.binding_polls import list_failure_recipients
-from commands.polls.handlers.closing.outcome import failure_of, get_outcome
+from commands.polls.handlers.closing.outcome import get_outcome, load_failure
 from commands.polls.handlers.details import build_details
 from commands.polls.handlers.opening import mentions
 from commands.polls.handlers.voting import pending_voters, text_version
 from commands.polls.lookup import list_polls_awaiting_vote
-from commands.polls.models import CARD, LATE_CARD_JOB, PollDetails, is_late
-from commands.polls.permissions import is_party, must_be_complete
-from commands.polls.public_comment.lookup import find_public_url
+from commands.polls.models import CARD_MESSAGE, LATE_CARD_JOB, PollDetails, is_card_late
+from commands.polls.permissions import is_party, require_can_close_early
+from commands.polls.public_comment.lookup import format_public_url
 from commands.polls.views import announcement, card, consultation, draws, lists
-from commands.polls.views.announcement import Announced
-from commands.polls.views.card import notification
+from commands.polls.views.announcement import OutcomeAnnouncement
+from commands.polls.views.card import format_card_notification
 from commands.polls.views.labels import make_poll_button
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import interests, memberships, people
-from storage.polls import consequences, office_votes, pending_outcomes, poll_series, polls, ties
+from storage.polls import binding_polls, office_votes, pending_outcomes, poll_series, polls, ties
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-MOST_NEEDS = 10
-TOLD_FOR = timedelta(days=14)
+MAX_TIE_INBOX_ITEMS = 10
+FAILURE_INBOX_PERIOD = timedelta(days=14)
 """How long a result that could not be carried out stays in the inbox."""
 
 
-def poll_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_poll_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a poll's card in its current state, or return None if the card should be deleted."""
     poll = polls.find_in_any_group(context.tx, context.subject)
     if poll is None:
         return None
     group = people.get_group(context.tx, poll.group_id)
     # Options that are named like a button are recognised in the group's language.
-    with reading_in(group.reader.language):
-        return _card(context, poll, group)
+    with use_input_languages(group.locale.language):
+        return _render_card(context, poll, group)
 
 
-def _card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> MessageContent | None:
+def _render_card(context: MessageContext[UnitOfWork], poll: Poll, group: Group) -> MessageContent | None:
     details = build_details(context.tx, poll, group)
     if details.is_undone or (
-        poll.is_check_in and details.is_over and poll_series.successor(context.tx, poll.id)
+        poll.is_check_in and details.has_ended and poll_series.find_next_poll_key(context.tx, poll.id)
     ):
         return None  # None deletes the card.
     if ChannelRef.parse(context.address).is_mailing_list:
-        items = polls.list_items(context.tx, poll.id) if poll.parts else ()
-        return MessageContent(card.on_list(details, items), group.reader, push=card.subject_on_list(poll))
-    thread = _thread(context, poll)
-    if poll.asks_everybody:
-        url = find_public_url(context.registry.web, poll, group)
-        blocks = consultation.card(details, url)
-        push = consultation.notification(poll)
-        return MessageContent(blocks, group.reader, push=push, thread=thread, standing=_standing(details))
+        items = polls.list_items(context.tx, poll.id) if poll.item_count else ()
+        return MessageContent(
+            card.render_list_card(details, items),
+            group.locale,
+            notification_text=card.format_list_subject(poll),
+        )
+    thread = _get_card_thread(context, poll)
+    if poll.is_open_call:
+        url = format_public_url(context.registry.web, poll, group)
+        blocks = consultation.render_consultation_card(details, url)
+        push = consultation.format_consultation_notification(poll)
+        return MessageContent(
+            blocks, group.locale, notification_text=push, thread=thread, status_tone=_get_status_tone(details)
+        )
     return MessageContent(
-        card.card(details),
-        group.reader,
-        push=card.notification(poll),
+        card.render_card(details),
+        group.locale,
+        notification_text=card.format_card_notification(poll),
         thread=thread,
-        standing=_standing(details),
-        rings=mentions.roles(context.tx, poll, context.address),
-        once_posted=LATE_CARD_JOB if is_late(poll, context.now) else "",
+        status_tone=_get_status_tone(details),
+        notified_role_ids=mentions.list_mentioned_roles(context.tx, poll, context.address),
+        on_posted_command=LATE_CARD_JOB if is_card_late(poll, context.now) else "",
     )
 
 
-def _standing(details: PollDetails) -> Tone | None:
+def _get_status_tone(details: PollDetails) -> Tone | None:
     """Return the tone that labels a poll's post, or None for a check-in.
 
     Public calls are open and then over, because they do not pass. A poll counts as open until its outcome
@@ -91,52 +97,58 @@ def _standing(details: PollDetails) -> Tone | None:
         return None
     if outcome is None:
         return Tone.OPEN
-    if poll.asks_everybody:
-        return Tone.OVER
-    return Tone.OPEN if outcome.tone is Tone.CARE else outcome.tone
+    if poll.is_open_call:
+        return Tone.NEUTRAL
+    return Tone.OPEN if outcome.tone is Tone.WARNING else outcome.tone
 
 
-def _thread(context: MessageContext[UnitOfWork], poll: Poll) -> str:
+def _get_card_thread(context: MessageContext[UnitOfWork], poll: Poll) -> str:
     """Return the thread for a poll's card: the one in which the question was asked, if any.
 
     A check-in never starts a forum post, because the next round would delete the post and its discussion.
     """
-    origin = ChannelRef.parse(poll.asked_in) if poll.asked_in else None
-    if origin is not None and str(origin.home) == context.address:
+    origin = ChannelRef.parse(poll.thread_address) if poll.thread_address else None
+    if origin is not None and str(origin.without_thread) == context.address:
         return origin.thread
-    return context.tx.post_of_page(context.address) if poll.is_check_in else ""
+    return context.tx.get_pinned_thread(context.address) if poll.is_check_in else ""
 
 
-def result_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_result_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the outcomes of one or more polls as a reply to the card of the first.
 
     Polls whose outcome has yet to be determined by a person are left out.
     """
-    ended_polls = polls.told_in(context.tx, context.subject)
-    return _announce(
-        context, [poll for poll in ended_polls if pending_outcomes.of(context.tx, poll.id) is None]
+    ended_polls = polls.list_by_result_subject(context.tx, context.subject)
+    return _render_announcement(
+        context, [poll for poll in ended_polls if pending_outcomes.find_for_poll(context.tx, poll.id) is None]
     )
 
 
-def _announce(context: MessageContext[UnitOfWork], told: list[Poll]) -> MessageContent | None:
-    if not told:
+def _render_announcement(
+    context: MessageContext[UnitOfWork], ended_polls: list[Poll]
+) -> MessageContent | None:
+    if not ended_polls:
         return None
     tx, address = context.tx, context.address
     is_list = ChannelRef.parse(address).is_mailing_list
     announced = [
-        Announced(poll, get_outcome(tx, poll), outbox.find_posted_card(tx, CARD, poll.key, address))
-        for poll in told
+        OutcomeAnnouncement(
+            poll, get_outcome(tx, poll), outbox.find_posted_card(tx, CARD_MESSAGE, poll.key, address)
+        )
+        for poll in ended_polls
     ]
     return MessageContent(
-        tuple(announcement.on_list(announced)) if is_list else announcement.in_chat(announced),
-        people.get_group(tx, told[0].group_id).reader,
-        push=announcement.notification(announced),
-        answers=announced[0].card,
+        tuple(announcement.render_list_announcement(announced))
+        if is_list
+        else announcement.render_chat_announcement(announced),
+        people.get_group(tx, ended_polls[0].group_id).locale,
+        notification_text=announcement.format_outcome_notification(announced),
+        reply_to=announced[0].card,
         is_silent=True,  # A result needs no action, so it does not notify.
     )
 
 
-def draw(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_draw_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the announcement of a draw. Once the draw is made, the same message shows its result."""
     poll = polls.find_in_any_group(context.tx, context.subject)
     if poll is None:
@@ -145,20 +157,27 @@ def draw(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     details = build_details(context.tx, poll, group)
     if details.tie is None:
         return None
-    thread = thread_of_card(context.tx, poll.key, context.address)
-    if details.tie.taken and (drawn := _announce(context, [poll])):
-        return replace(drawn, answers=None, thread=thread)
-    return MessageContent(draws.draw_announced(details), group.reader, thread=thread, is_silent=True)
+    thread = get_card_thread(context.tx, poll.key, context.address)
+    if details.tie.drawn_order and (drawn := _render_announcement(context, [poll])):
+        return replace(drawn, reply_to=None, thread=thread)
+    return MessageContent(
+        draws.render_draw_announcement(details), group.locale, thread=thread, is_silent=True
+    )
 
 
-def channel_reminder(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_reminder_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a reminder that links to a poll's card. Return None, which deletes it, unless the poll is open."""
     tx, poll = context.tx, polls.find_in_any_group(context.tx, context.subject)
     if poll is None or poll.state != PollStatus.OPEN:
         return None
-    card = outbox.find_posted_card(tx, CARD, poll.key, context.address)
-    locale = people.get_group(tx, poll.group_id).reader
-    return MessageContent(announcement.reminder(poll, card), locale, push=notification(poll), answers=card)
+    card = outbox.find_posted_card(tx, CARD_MESSAGE, poll.key, context.address)
+    locale = people.get_group(tx, poll.group_id).locale
+    return MessageContent(
+        announcement.render_channel_reminder(poll, card),
+        locale,
+        notification_text=format_card_notification(poll),
+        reply_to=card,
+    )
 
 
 def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
@@ -167,44 +186,52 @@ def list_vote_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem
     They are followed by the caller's own polls whose card was posted late, or which can be closed because
     everyone has voted.
     """
-    awaiting, proposed = list_polls_awaiting_vote(ctx, also_edited=True)
+    awaiting, proposed = list_polls_awaiting_vote(ctx, include_edited=True)
     for poll, other_group in awaiting:
-        assert poll.place is not None, "the person is on the roll"
-        entered_by_name = _name(ctx, poll, poll.place.entered_by) if poll.voted else ""
+        assert poll.voter is not None, "the person is on the roll"
+        entered_by_name = _get_participant_name(ctx, poll, poll.voter.entered_by) if poll.has_voted else ""
         alternate_for, edit_notices = (
-            _name(ctx, poll, poll.place.stands_for),
-            text_version.news_of_vote(ctx, poll),
+            _get_participant_name(ctx, poll, poll.voter.alternate_for),
+            text_version.describe_edits_since_vote(ctx, poll),
         )
-        if edit_notices or entered_by_name or not poll.voted:
-            yield lists.need(
-                poll, other_group, entered_by=entered_by_name, stands_for=alternate_for, changed=edit_notices
+        if edit_notices or entered_by_name or not poll.has_voted:
+            yield lists.make_vote_inbox_item(
+                poll,
+                other_group,
+                entered_by=entered_by_name,
+                alternate_for=alternate_for,
+                edit_notices=edit_notices,
             )
-    incomplete = {poll.id for poll, _ in awaiting if not poll.voted}
+    incomplete = {poll.id for poll, _ in awaiting if not poll.has_voted}
     for poll in proposed:
         can_extend = not poll.extended and not office_votes.is_about_office(poll)
-        if poll.late and can_extend and ctx.now < poll.closes_at:
-            yield lists.came_late(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
+        if poll.posted_late and can_extend and ctx.now < poll.closes_at:
+            yield lists.make_late_card_inbox_item(
+                poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
+            )
         if (
             ctx.now < poll.closes_at
             and poll.id not in incomplete
             # In a large group this is faster than the guard.
-            and pending_voters.is_complete(ctx.tx, poll, ctx.now)
-            and passes_guard(must_be_complete, ctx, poll)
+            and pending_voters.has_everyone_voted(ctx.tx, poll, ctx.now)
+            and passes_guard(require_can_close_early, ctx, poll)
         ):
-            yield lists.complete(poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id))
+            yield lists.make_all_voted_inbox_item(
+                poll, groups.get_other_group_name(ctx.tx, ctx.group_or_none, poll.group_id)
+            )
 
 
-def _name(ctx: CommandContext[UnitOfWork], poll: Poll, number: int) -> str:
+def _get_participant_name(ctx: CommandContext[UnitOfWork], poll: Poll, number: int) -> str:
     membership = memberships.find_by_number(ctx.tx, poll.group_id, number) if number else None
     return membership.name if membership else ""
 
 
 def list_reassigned_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each open poll that was reassigned to the caller."""
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return
-    for key in interests.handed_to(ctx.tx, ctx.person.id):
-        poll = polls.find_in_any_group(ctx.tx, key, ctx.person.id)
+    for key in interests.list_reassigned_poll_keys(ctx.tx, ctx.person_id.id):
+        poll = polls.find_in_any_group(ctx.tx, key, ctx.person_id.id)
         if poll is None or poll.state != PollStatus.OPEN:
             continue
         text = Text("You look after this now: {question}", question=Bold(poll.question))
@@ -212,36 +239,38 @@ def list_reassigned_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[Inb
         yield InboxItem(
             with_group_name(other_group, text),
             (make_poll_button(poll, Text("Details"), "poll show"),),
-            due=poll.closes_at,
-            names=True,
+            due_at=poll.closes_at,
+            mention_if_unreachable=True,
             key=f"{poll.key} handover",
-            page=poll.short,
+            page=poll.short_id,
         )
 
 
 def list_tie_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each tie that the caller, as a facilitator, can break."""
-    for tie in ties.waiting_for(ctx.tx, ctx.person.id, MOST_NEEDS) if ctx.person.id else ():
+    for tie in ties.list_open_ties(ctx.tx, ctx.person_id.id, MAX_TIE_INBOX_ITEMS) if ctx.person_id.id else ():
         poll = polls.find_in_any_group(ctx.tx, tie.poll_key)
-        membership = memberships.find_latest(ctx.tx, tie.group_id, ctx.person.id or 0)
+        membership = memberships.find_latest(ctx.tx, tie.group_id, ctx.person_id.id or 0)
         if poll and membership and is_party(ctx.tx, poll, membership.number):
             continue
         other_group = groups.get_other_group_name(ctx.tx, ctx.group_or_none, tie.group_id)
-        yield draws.to_break(tie, other_group)
+        yield draws.make_tie_inbox_item(tie, other_group)
 
 
 def list_failure_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each recent result that could not be carried out, with the reason and remedy."""
-    tx, person_id = ctx.tx, ctx.person.id
-    for poll in consequences.failed_since(tx, person_id, ctx.now - TOLD_FOR) if person_id else ():
+    tx, person_id = ctx.tx, ctx.person_id.id
+    for poll in (
+        binding_polls.list_failed_since(tx, person_id, ctx.now - FAILURE_INBOX_PERIOD) if person_id else ()
+    ):
         if person_id in list_failure_recipients(tx, poll):
-            reason, buttons = failure_of(poll)
+            reason, buttons = load_failure(poll)
             text = Text("Not done: {question} {why}", question=Bold(poll.question), why=reason)
             yield InboxItem(
                 with_group_name(groups.get_other_group_name(tx, ctx.group_or_none, poll.group_id), text),
                 (*buttons, make_poll_button(poll, Text("Details"), "poll show")),
-                trouble=True,
-                names=True,
+                is_problem=True,
+                mention_if_unreachable=True,
                 key=f"{poll.key} failed",
-                page=poll.short,
+                page=poll.short_id,
             )

@@ -7,36 +7,36 @@ from datetime import datetime, timedelta
 
 from bot.blocks import Button
 from bot.errors import CommandError, FormRequired, invalid_argument, permission_denied
-from bot.framework.buttons import VOTE, undo_expired_error
+from bot.framework.buttons import VOTE_PATH, undo_expired_error
 from bot.framework.context import CommandContext
-from bot.framework.permissions import can_use, require_auth
+from bot.framework.permissions import can_use_command, require_auth
 from bot.framework.signature import get_signature
 from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Code, LazyText, Plural, RelativeTime, ShortDateTime, Text
 from bot.models.auth import AuthLevel
 from bot.models.charters import load_charter
 from bot.models.members import Role
-from commands.polls.commands import Open
-from commands.polls.handlers.details import get_rules, is_settled, voted
+from commands.polls.commands import OpenPoll
+from commands.polls.handlers.details import count_voters, get_rules, is_settled
 from commands.polls.handlers.opening import multipart
-from commands.polls.handlers.opening.charter_limits import source, time_to_read
+from commands.polls.handlers.opening.charter_limits import format_rule_source, get_time_to_read
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.models import TIME_AFTER_RECOUNT
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.views import confirmations
-from commands.polls.views.elections import stand_button
-from commands.polls.views.labels import ask_members, make_poll_button, make_repeat_button
+from commands.polls.views.elections import make_nominate_button
+from commands.polls.views.labels import make_ask_members_button, make_poll_button, make_repeat_button
 from storage import audit, elections
 from storage.charters import charters
-from storage.db.base import short_id
+from storage.db.base import format_short_id
 from storage.objections import objections
-from storage.polls import ballots, consequences, office_votes, polls, secret_ballots, ties
-from storage.polls.polls import Change, Poll
-from storage.polls.states import ChangeKind, PollStatus, Visibility
+from storage.polls import ballots, binding_polls, office_votes, polls, secret_ballots, ties
+from storage.polls.polls import Poll, PollChange
+from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
 from storage.polls.ties import PollTie
 from storage.session import UnitOfWork
 
-_MANAGING = (
+_MANAGE_MENU_PATHS = (
     "poll amend",
     "poll translate",
     "poll extend",
@@ -49,20 +49,20 @@ _MANAGING = (
     "poll strike",
 )
 """The commands in the menu "Manage this poll", in order."""
-FULL_DAY = timedelta(days=1)
+MIN_VOTING_PERIOD = timedelta(days=1)
 """How long a poll stays open while votes are missing, even if its result is certain."""
-PAUSE = timedelta(hours=24)
+MIN_REMINDER_INTERVAL = timedelta(hours=24)
 """The minimum time between two reminders of the same poll."""
 FINAL_VOTE_NOTICE = Text(
     "A secret vote that is cast through a coordinator’s link cannot be shown or changed."
 )
 
 
-def manages(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def is_poll_manager(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether the caller is the poll's proposer or a facilitator."""
     membership = ctx.membership_or_none
     return membership is not None and (
-        membership.number == poll.opener or membership.acts_as.rank >= Role.FACILITATOR.rank
+        membership.number == poll.proposer or membership.effective_role.rank >= Role.FACILITATOR.rank
     )
 
 
@@ -74,10 +74,10 @@ def require_can_manage(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     Raises:
         CommandError: The caller is not a manager of the poll, or is not impartial.
     """
-    name = polls.opener_name(ctx.tx, poll)
-    if not manages(ctx, poll):
+    name = polls.get_proposer_name(ctx.tx, poll)
+    if not is_poll_manager(ctx, poll):
         raise permission_denied(Text("Only {name} or a facilitator can change this poll.", name=name))
-    if ctx.membership.number != poll.opener and poll.purpose:
+    if ctx.membership.number != poll.proposer and poll.purpose:
         raise permission_denied(Text("Only {name} can change this poll. Members decide the rest.", name=name))
     if not ctx.is_undo:
         require_impartial(ctx, poll)
@@ -87,7 +87,7 @@ def is_party(tx: UnitOfWork, poll: Poll, participant: int) -> bool:
     """Return whether a participant is a candidate in a vote about an office, or its subject."""
     if not office_votes.is_about_office(poll):
         return False
-    return participant in poll.participants or participant in office_votes.get_vote(tx, poll).parties
+    return participant in poll.participants or participant in office_votes.get_office_vote(tx, poll).parties
 
 
 def require_impartial(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
@@ -114,15 +114,15 @@ def require_not_about_office(poll: Poll) -> None:
         raise permission_denied(text, make_poll_button(poll, Text("Details"), "poll show"))
 
 
-def must_be_whole(poll: Poll) -> None:
+def require_top_level(poll: Poll) -> None:
     """Check that a poll is not an item, because items share the schedule of their parent."""
-    if poll.part_of is not None:
+    if poll.parent_id is not None:
         raise CommandError(
-            Text("All parts have the same time. Use {whole}.", whole=Code(short_id("P", poll.number)))
+            Text("All parts have the same time. Use {whole}.", whole=Code(format_short_id("P", poll.number)))
         )
 
 
-def require_open(poll: Poll, at: datetime) -> None:
+def require_open(poll: Poll, now: datetime) -> None:
     """Check that a poll accepts votes at a given time.
 
     Args:
@@ -132,15 +132,15 @@ def require_open(poll: Poll, at: datetime) -> None:
     Raises:
         CommandError: The poll has not opened, was cancelled, or is past its deadline.
     """
-    if poll.state != PollStatus.OPEN or at >= poll.closes_at:
-        raise not_open(poll)
+    if poll.state != PollStatus.OPEN or now >= poll.closes_at:
+        raise poll_not_open_error(poll)
 
 
-def must_take_votes(poll: Poll) -> None:
+def require_takes_votes(poll: Poll) -> None:
     """Check that a poll is a vote, and not a call for nominations, comments or signatures."""
-    if poll.method == VotingMethod.NAMES:
-        raise not_yet(poll)
-    if poll.asks_everybody:
+    if poll.method == VotingMethod.NOMINATIONS:
+        raise nomination_period_error(poll)
+    if poll.is_open_call:
         comment = make_poll_button(poll, Text("Comment"), "objection raise", kind="comment")
         if poll.method == VotingMethod.SIGNATURES:
             sign = make_poll_button(poll, Text("Sign"), "poll sign")
@@ -148,17 +148,17 @@ def must_take_votes(poll: Poll) -> None:
         raise CommandError(Text("Nobody votes on this: everybody can comment."), buttons=(comment,))
 
 
-def not_yet(call_for_names: Poll) -> CommandError:
+def nomination_period_error(nominations: Poll) -> CommandError:
     """Return the error for an attempt to vote on or sign a call for nominations."""
-    if call_for_names.state != PollStatus.OPEN:
-        return not_open(call_for_names)
+    if nominations.state != PollStatus.OPEN:
+        return poll_not_open_error(nominations)
     text = Text(
-        "People can stand until {closes}. Then members vote.", closes=ShortDateTime(call_for_names.closes_at)
+        "People can stand until {closes}. Then members vote.", closes=ShortDateTime(nominations.closes_at)
     )
-    return CommandError(text, buttons=(stand_button(call_for_names),))
+    return CommandError(text, buttons=(make_nominate_button(nominations),))
 
 
-def not_open(poll: Poll) -> CommandError:
+def poll_not_open_error(poll: Poll) -> CommandError:
     """Return the error that explains why a poll is not open: it is scheduled, cancelled or closed."""
     if poll.state == PollStatus.SCHEDULED:
         return CommandError(Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)))
@@ -181,24 +181,24 @@ def require_can_edit(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 def can_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether a poll is open and the caller, for whom it was loaded, is on its roll."""
-    return poll.state == PollStatus.OPEN and ctx.now < poll.closes_at and poll.place is not None
+    return poll.state == PollStatus.OPEN and ctx.now < poll.closes_at and poll.voter is not None
 
 
-def is_over(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def can_repeat(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether a poll has ended, so that it can be suggested for asking again."""
     return poll.state in (PollStatus.CLOSED, PollStatus.WITHDRAWN)
 
 
-def menu_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Button, ...]:
+def list_manage_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Button, ...]:
     """List a button for each management command that the caller can currently run on a poll."""
-    if not manages(ctx, poll):
+    if not is_poll_manager(ctx, poll):
         return ()
     buttons = []
-    if poll.state == PollStatus.CLOSED and not poll.purpose and can_use(ctx, get_signature(Open)):
-        buttons.append(ask_members(poll) if poll.asks_everybody else make_repeat_button(poll))
-    for path in _MANAGING:
+    if poll.state == PollStatus.CLOSED and not poll.purpose and can_use_command(ctx, get_signature(OpenPoll)):
+        buttons.append(make_ask_members_button(poll) if poll.is_open_call else make_repeat_button(poll))
+    for path in _MANAGE_MENU_PATHS:
         handler = ctx.registry.commands[path]
-        if handler.takes(ctx, "poll", poll) and can_use(ctx, get_signature(handler.command)):
+        if handler.is_applicable(ctx, "poll", poll) and can_use_command(ctx, get_signature(handler.command)):
             # Editing and cancelling have no required argument, so they would run without a form.
             arguments = {"window": "yes"} if path in ("poll amend", "poll withdraw") else {}
             buttons.append(
@@ -209,13 +209,13 @@ def menu_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Button, .
     return tuple(buttons)
 
 
-def reject_choice(ctx: CommandContext[UnitOfWork], explanation: LazyText) -> Exception:
+def invalid_vote_error(ctx: CommandContext[UnitOfWork], explanation: LazyText) -> Exception:
     """Return what to raise for an invalid vote. A typed vote opens the ballot, with the explanation on it."""
     error = invalid_argument("choice", explanation)
-    return FormRequired(VOTE, errors=error.faults) if ctx.is_typed else error
+    return FormRequired(VOTE_PATH, errors=error.field_errors) if ctx.is_typed else error
 
 
-def may_amend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_reword(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may change the wording of a poll.
 
     Args:
@@ -231,36 +231,36 @@ def may_amend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         raise CommandError(
             Text("The question says what will be done. To change it, cancel this poll and ask again.")
         )
-    if poll.agreed_in and ctx.now - poll.opens_at >= UNDO_PERIOD:
+    if poll.meeting_short_id and ctx.now - poll.opens_at >= UNDO_PERIOD:
         raise CommandError(
             Text("A meeting agreed on these words. To change them, cancel this poll and ask again.")
         )
 
 
-def may_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may extend an open poll, which is possible once."""
     require_open(poll, ctx.now)
-    must_be_whole(poll)
+    require_top_level(poll)
     require_can_manage(ctx, poll)
     require_not_about_office(poll)
     if poll.extended:
         raise CommandError(Text("This poll got more time already. That is possible once."))
 
 
-def may_close(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_close(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may close a poll now, which before its deadline has further conditions."""
     if poll.state != PollStatus.OPEN:
-        raise not_open(poll)
-    must_be_whole(poll)
+        raise poll_not_open_error(poll)
+    require_top_level(poll)
     require_can_manage(ctx, poll)
     if ctx.now < poll.closes_at:
-        must_be_complete(ctx, poll)
+        require_can_close_early(ctx, poll)
 
 
 def _require_time_after_recount(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Stop a coordinator from reading a secret vote in the result by taking out the others and closing at once."""
-    recount = audit.latest_of_kind(ctx.tx, poll.group_id, poll.short, "poll.recounted")
-    if recount is not None and ctx.now < (until := recount.at + TIME_AFTER_RECOUNT):
+    recount = audit.find_latest_of_kind(ctx.tx, poll.group_id, poll.short_id, "poll.recounted")
+    if recount is not None and ctx.now < (until := recount.created_at + TIME_AFTER_RECOUNT):
         text = Text(
             "Voters were removed from this secret poll. The others can reconsider until {until}, so it stays open.",
             until=ShortDateTime(until),
@@ -268,7 +268,7 @@ def _require_time_after_recount(ctx: CommandContext[UnitOfWork], poll: Poll) -> 
         raise CommandError(text)
 
 
-def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_close_early(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that an open poll may close before its deadline.
 
     Everyone must have voted, or the missing votes must be unable to change the result. No objection may be
@@ -285,7 +285,7 @@ def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
             closes=RelativeTime(poll.closes_at),
         )
         raise CommandError(text)
-    if poll.asks_everybody:
+    if poll.is_open_call:
         text = Text(
             "It stays open for everybody until {closes}. Before that, it can only be cancelled.",
             closes=ShortDateTime(poll.closes_at),
@@ -293,10 +293,10 @@ def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         raise CommandError(
             text, buttons=(make_poll_button(poll, Text("Cancel poll"), "poll withdraw", window="yes"),)
         )
-    pending_count = pending_voters.count(tx, poll, ctx.now)
-    is_early = ctx.now - poll.opens_at < FULL_DAY
+    pending_count = pending_voters.count_pending_voters(tx, poll, ctx.now)
+    is_early = ctx.now - poll.opens_at < MIN_VOTING_PERIOD
     if pending_count and (
-        is_early or objection_summary.standing or multipart.is_large(poll) or not is_settled(tx, poll)
+        is_early or objection_summary.open_ids or multipart.is_large(poll) or not is_settled(tx, poll)
     ):
         raise CommandError(
             Plural(
@@ -306,27 +306,27 @@ def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
                 closes=RelativeTime(poll.closes_at),
             )
         )
-    if objection_summary.unanswered or (
-        objection_summary.standing and OBJECT in get_rules(poll).method.traits.stops
+    if objection_summary.unanswered_ids or (
+        objection_summary.open_ids and OBJECT in get_rules(poll).method.traits.blocking
     ):
         text = Text("An objection is open. This poll closes {closes}.", closes=RelativeTime(poll.closes_at))
         raise CommandError(text, buttons=(make_poll_button(poll, Text("Details"), "poll show"),))
-    if poll.corrected_at is not None and ctx.now < (until := poll.corrected_at + time_to_read(tx, poll)):
+    if poll.corrected_at is not None and ctx.now < (until := poll.corrected_at + get_time_to_read(tx, poll)):
         text = Text(
             "The spelling was corrected. Voters can check it until {until}.", until=ShortDateTime(until)
         )
         raise CommandError(text)
-    if poll.visibility == Visibility.SECRET:
+    if poll.visibility == VoteVisibility.SECRET:
         _require_time_after_recount(ctx, poll)
-    if poll.parts and get_rules(poll).assents:
-        _must_have_seen_parts(ctx, poll)
-    poll_charter = charters.of_poll(tx, poll.id)
+    if poll.item_count and get_rules(poll).silence_is_assent:
+        _require_time_to_read_items(ctx, poll)
+    poll_charter = charters.get_poll_charter(tx, poll.id)
     charter = load_charter(poll_charter.rules)
-    minimum = charter.of(poll_charter.kind).minimum if poll_charter.applies else None
+    minimum = charter.get_policy(poll_charter.kind).minimum if poll_charter.applies else None
     if minimum and ctx.now - poll.opens_at < minimum:
         earliest, citation = (
             ShortDateTime(poll.opens_at + minimum),
-            source(charter, "minimum", poll_charter.kind),
+            format_rule_source(charter, "minimum", poll_charter.kind),
         )
         text = Text(
             "The rules keep this poll open until {earliest} ({source}).", earliest=earliest, source=citation
@@ -334,23 +334,25 @@ def must_be_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         raise CommandError(text)
 
 
-def _must_have_seen_parts(ctx: CommandContext[UnitOfWork], whole: Poll) -> None:
+def _require_time_to_read_items(ctx: CommandContext[UnitOfWork], parent: Poll) -> None:
     """Check that voters have had time to see every item that was edited or reopened.
 
     Someone who voted on the other items agrees to such an item by silence.
     """
-    tx, reading_time = ctx.tx, time_to_read(ctx.tx, whole)
-    for item in polls.list_items(tx, whole.id):
+    tx, reading_time = ctx.tx, get_time_to_read(ctx.tx, parent)
+    for item in polls.list_items(tx, parent.id):
         reopened_times = (
-            change.at for change in polls.list_changes(tx, item.id) if change.kind == ChangeKind.REOPENED
+            change.created_at
+            for change in polls.list_changes(tx, item.id)
+            if change.kind == PollChangeKind.REOPENED
         )
         since = max(filter(None, (item.edited_at, *reopened_times)), default=None)
         if item.ended_at or since is None or ctx.now >= since + reading_time:
             continue
-        if multipart.is_large(whole) or voted(tx, item) < voted(tx, whole):
-            until = ShortDateTime(min(since + reading_time, whole.closes_at))
+        if multipart.is_large(parent) or count_voters(tx, item) < count_voters(tx, parent):
+            until = ShortDateTime(min(since + reading_time, parent.closes_at))
             text = Text(
-                "Part {part} changed. Voters can check it until {until}.", part=item.part, until=until
+                "Part {part} changed. Voters can check it until {until}.", part=item.item_number, until=until
             )
             raise CommandError(text)
 
@@ -365,8 +367,10 @@ def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     require_can_edit(ctx, poll)
     if not office_votes.is_about_office(poll):
         return
-    has_candidates = any(candidate.stands for candidate in elections.list_candidates_for_poll(ctx.tx, poll))
-    if poll.purpose == elections.VOTE or has_candidates or ballots.any_cast(ctx.tx, poll.id):
+    has_candidates = any(
+        candidate.is_standing for candidate in elections.list_candidates_for_poll(ctx.tx, poll)
+    )
+    if poll.purpose == elections.ELECTION_PURPOSE or has_candidates or ballots.has_ballots(ctx.tx, poll.id):
         text = Text(
             "A vote about an office cannot be cancelled once it has a candidate or a ballot. Members decide it."
         )
@@ -375,7 +379,7 @@ def require_can_cancel(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         require_impartial(ctx, poll)
 
 
-def may_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may reopen a poll.
 
     Raises:
@@ -385,55 +389,63 @@ def may_reopen(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     require_can_manage(ctx, poll)
     require_not_about_office(poll)
     if (
-        poll.part_of is not None
+        poll.parent_id is not None
         and (parent := polls.get_parent_poll(ctx.tx, poll)).state != PollStatus.SCHEDULED
     ):
         require_open(parent, ctx.now)
     changes = polls.list_changes(ctx.tx, poll.id)
     kinds = {change.kind for change in changes}
-    if poll.state != PollStatus.WITHDRAWN or kinds.isdisjoint((ChangeKind.WITHDRAWN, ChangeKind.UNDONE)):
+    if poll.state != PollStatus.WITHDRAWN or kinds.isdisjoint(
+        (PollChangeKind.WITHDRAWN, PollChangeKind.UNDONE)
+    ):
         raise CommandError(Text("This poll was not cancelled."), buttons=(make_repeat_button(poll),))
     if ctx.now >= poll.closes_at:
         raise undo_expired_error(Text("It would be closed by now."), make_repeat_button(poll))
     if poll.ended_at is None or ctx.now - poll.ended_at >= UNDO_PERIOD:
         raise undo_expired_error(Text("An hour has passed."), make_repeat_button(poll))
     # Otherwise a proposer could hide a poll until it is too late to object.
-    if poll.closes_at - ctx.now < _time_cancelled(changes, ctx.now):
+    if poll.closes_at - ctx.now < _sum_cancelled_time(changes, ctx.now):
         raise undo_expired_error(Text("Too little time is left to vote."), make_repeat_button(poll))
-    if poll.purpose and consequences.running_about(ctx.tx, poll.group_id, poll.purpose, poll.subject):
+    if poll.purpose and binding_polls.find_conflicting_poll(
+        ctx.tx, poll.group_id, poll.purpose, poll.subject
+    ):
         raise undo_expired_error(Text("Another poll is about the same."))
 
 
-def _time_cancelled(changes: Sequence[Change], now: datetime) -> timedelta:
+def _sum_cancelled_time(changes: Sequence[PollChange], now: datetime) -> timedelta:
     """Return the total time for which a poll was cancelled, over all of its cancellations."""
     cancelled_times = [
-        change.at for change in changes if change.kind in (ChangeKind.WITHDRAWN, ChangeKind.UNDONE)
+        change.created_at
+        for change in changes
+        if change.kind in (PollChangeKind.WITHDRAWN, PollChangeKind.UNDONE)
     ]
-    reopened_times = [change.at for change in changes if change.kind == ChangeKind.REOPENED]
+    reopened_times = [change.created_at for change in changes if change.kind == PollChangeKind.REOPENED]
     pairs = zip(reversed(cancelled_times), reversed([*reopened_times, now]), strict=False)
     return sum((until - since for since, until in pairs), timedelta())
 
 
-def may_nudge(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_remind(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller may post a reminder: votes are missing, and the last one is not recent."""
     tx = ctx.tx
-    must_take_votes(poll)
+    require_takes_votes(poll)
     require_open(poll, ctx.now)
-    must_be_whole(poll)
+    require_top_level(poll)
     require_can_manage(ctx, poll)
-    if poll.reminded_at is not None and ctx.now - poll.reminded_at < PAUSE:
-        raise CommandError(confirmations.reminded_before(poll.reminded_at, poll.reminded_at + PAUSE))
-    if pending_voters.is_complete(tx, poll, ctx.now):
+    if poll.reminded_at is not None and ctx.now - poll.reminded_at < MIN_REMINDER_INTERVAL:
+        raise CommandError(
+            confirmations.format_reminder_cooldown(poll.reminded_at, poll.reminded_at + MIN_REMINDER_INTERVAL)
+        )
+    if pending_voters.has_everyone_voted(tx, poll, ctx.now):
         raise CommandError(Text("Everybody has voted."))
 
 
-def require_can_hand_over(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_reassign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller can pass a poll to another facilitator."""
     require_can_edit(ctx, poll)
     require_not_about_office(poll)
 
 
-def open_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
+def get_unbroken_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
     """Return the tie in which a poll ended, for the caller to break.
 
     Raises:
@@ -441,10 +453,10 @@ def open_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> PollTie:
     """
     if poll.state != PollStatus.CLOSED:
         raise CommandError(Text("This poll is not closed yet, so it has no tie."))
-    tie = ties.of(ctx.tx, poll.id)
+    tie = ties.find_tie(ctx.tx, poll.id)
     if tie is None:
         raise CommandError(Text("This poll has no tie to break."))
-    if tie.taken:
+    if tie.drawn_order:
         raise CommandError(Text("This tie is broken already."))
     require_impartial(ctx, poll)
     return tie
@@ -460,14 +472,14 @@ def require_can_change_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> None
         CommandError: The caller's vote is final, or the poll is about an office, in which every coordinator
             has a stake.
     """
-    voter = poll.place
-    if voter and voter.voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, voter.seat_id):
+    voter = poll.voter
+    if voter and voter.voted_secretly and secret_ballots.is_final(ctx.tx, poll.id, voter.membership_id):
         advice = Text("If you have not voted, tell the other members.")
         counted = Text(
             "{said} {sentence}", said=Text("Your secret vote is counted."), sentence=FINAL_VOTE_NOTICE
         )
         raise permission_denied(Text("{said} {sentence}", said=counted, sentence=advice))
-    if poll.people and ctx.auth is AuthLevel.DELEGATED:
+    if poll.participant_numbers and ctx.auth is AuthLevel.DELEGATED:
         text = Text(
             "A link from a coordinator cannot vote in an election or a recall, because the coordinator can open it too."
             " For later ones, ask a coordinator to add your email address."

@@ -20,27 +20,33 @@ feature = Feature[UnitOfWork](
     description=Text("reminders: for you or the group"),
     commands=(
         Handler(
-            commands.Add, handlers.add, {"instead": permissions.may_cancel}, customize_form=handlers.window
+            commands.AddReminder,
+            handlers.add_reminder,
+            {"instead": permissions.require_can_edit},
+            customize_form=handlers.customize_reminder_form,
         ),
-        Handler(commands.List, handlers.list_reminders),
-        Handler(commands.Snooze, handlers.snooze, undo=handlers.restore),
-        Handler(commands.Done, handlers.done),
+        Handler(commands.ListReminders, handlers.list_reminders),
+        Handler(commands.SnoozeReminder, handlers.snooze_reminder, undo=handlers.restore_reminder),
+        Handler(commands.CompleteReminder, handlers.complete_reminder),
         Handler(
-            commands.Cancel, handlers.cancel, {"reminder": permissions.may_cancel}, undo=handlers.restore
+            commands.CancelReminder,
+            handlers.cancel_reminder,
+            {"reminder": permissions.require_can_edit},
+            undo=handlers.restore_reminder,
         ),
     ),
     jobs=(Job(jobs.FIRE_JOB, "reminder", jobs.fire_reminder),),
     entities=(
         Lookup(
             "reminder",
-            lookup.find,
-            lookup.suggest,
-            letter="N",
-            which=Text("Which reminder do you mean?"),
+            lookup.get_reminder,
+            lookup.suggest_reminders,
+            id_prefix="N",
+            choice_prompt=Text("Which reminder do you mean?"),
         ),
     ),
-    messages=(MessageType(notifications.MESSAGE, notifications.render_message),),
-    listeners={MembersRemoved: handlers.members_removed},
-    hooks=(hooks.inbox(notifications.list_needs, precheck=(reminders.own(),)),),
+    messages=(MessageType(notifications.REMINDER_MESSAGE, notifications.render_reminder_message),),
+    listeners={MembersRemoved: handlers.on_members_removed},
+    hooks=(hooks.inbox(notifications.list_inbox_items, precheck=(reminders.make_inbox_query(),)),),
     audit={"reminder.added": Text("Reminder set"), "reminder.cancelled": Text("Reminder stopped")},
 )

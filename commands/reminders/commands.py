@@ -23,22 +23,25 @@ from bot.i18n import Text
 from storage.reminders import Reminder
 
 
-class To(StrEnum):
+class ReminderAudience(StrEnum):
     """Who is reminded: only the author, or everyone in the group's channels."""
 
     ME = "me"
     GROUP = "group"
 
 
-_to = ChoiceParam(
+_AUDIENCE_PARAM = ChoiceParam(
     description=Text("you, or everybody in the group's channel"),
     label=Text("Who?"),
-    choices=To,
-    labels=((To.ME, Text("Only me")), (To.GROUP, Text("Everybody in this channel"))),
+    choices=ReminderAudience,
+    labels=(
+        (ReminderAudience.ME, Text("Only me")),
+        (ReminderAudience.GROUP, Text("Everybody in this channel")),
+    ),
     aliases=(
-        (To.ME, "myself"),
+        (ReminderAudience.ME, "myself"),
         (
-            To.GROUP,
+            ReminderAudience.GROUP,
             (
                 "all, all members, everybody, everyone, @everyone, @here, @channel, us, here, channel, team, home,"
                 " us all, all of us, all the members"
@@ -49,7 +52,7 @@ _to = ChoiceParam(
 )
 
 
-class Add(Command):
+class AddReminder(Command):
     path = "reminder add"
     aliases = ("remind me to:me",)
     title = Text("New reminder")
@@ -70,14 +73,14 @@ class Add(Command):
             syntax=Syntax.SCHEDULE,
         ),
     ]
-    to: Annotated[To, _to] = To.ME
+    to: Annotated[ReminderAudience, _AUDIENCE_PARAM] = ReminderAudience.ME
     instead: Annotated[
         Reminder | None,
         EntityParam("reminder", description=Text("the reminder that it replaces"), hidden=True),
     ] = None
 
 
-class List(Command):
+class ListReminders(Command):
     path = "reminder list"
     aliases = ("reminders", "remind list")
     title = Text("My reminders")
@@ -89,7 +92,7 @@ class List(Command):
     entry_points = (MenuItem(Menu.MORE), Modal())
 
 
-class OfReminder(Command):
+class ReminderCommand(Command):
     """Base class for commands that act on one reminder."""
 
     permission = Permission.OBSERVER
@@ -97,7 +100,7 @@ class OfReminder(Command):
     reminder: Annotated[Reminder, EntityParam("reminder", description=Text("which reminder, such as N-1"))]
 
 
-class Snooze(OfReminder):
+class SnoozeReminder(ReminderCommand):
     path = "reminder snooze"
     aliases = ("reminder later",)
     title = Text("Later")
@@ -108,19 +111,22 @@ class Snooze(OfReminder):
     until: Annotated[
         datetime,
         DateTimeParam(
-            description=Text("when"), label=Text("When?"), purpose=DayBoundary.START, moves="snooze_from"
+            description=Text("when"),
+            label=Text("When?"),
+            boundary=DayBoundary.START,
+            reschedules="snooze_from",
         ),
     ]
 
 
-class Done(OfReminder):
+class CompleteReminder(ReminderCommand):
     path = "reminder done"
     title = Text("Mark as done")
     description = Text("Mark a reminder as done")
     example = "/reminder done N-1"
 
 
-class Cancel(OfReminder):
+class CancelReminder(ReminderCommand):
     path = "reminder cancel"
     aliases = ("remind cancel", "reminder stop")
     title = Text("Stop")

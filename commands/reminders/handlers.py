@@ -1,61 +1,54 @@
 """Command handlers for adding, listing, snoozing, completing and cancelling reminders."""
 
 from __future__ import annotations
-from collections.abc import Iterator
-from collections.abc import Mapping
+
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from datetime import datetime
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
-from bot.blocks import Block
-from bot.blocks import Button
-from bot.blocks import ButtonRow
-from bot.dates.rrule import Freq
+
+from bot.blocks import Block, Button, ButtonRow
+from bot.dates.rrule import Frequency
 from bot.dates.timezones import get_timezone
-from bot.errors import invalid_argument
-from bot.errors import require_change
+from bot.errors import invalid_argument, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.commands import Command
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import no_group_error
 from bot.framework.events import MembersRemoved
-from bot.framework.undo import make_undo_buttons
-from bot.framework.undo import render_ended
-from bot.framework.undo import undo_conflict_error
-from bot.i18n import Code
-from bot.i18n import Text
-from bot.models.interactions import FieldType
-from bot.models.interactions import Form
-from bot.models.interactions import FormField
-from bot.models.interactions import Reply
-from bot.parse.schedule import read_schedule
+from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
+from bot.i18n import Code, Text
+from bot.models.interactions import FieldType, Form, FormField, Reply
+from bot.parse.schedule import parse_schedule
 from commands.reminders import views
-from commands.reminders.commands import Add
-from commands.reminders.commands import Cancel
-from commands.reminders.commands import Done
-from commands.reminders.commands import List
-from commands.reminders.commands import Snooze
-from commands.reminders.commands import To
+from commands.reminders.commands import (
+    AddReminder,
+    CancelReminder,
+    CompleteReminder,
+    ListReminders,
+    ReminderAudience,
+    SnoozeReminder,
+)
 from commands.reminders.jobs import schedule_reminder
-from commands.reminders.permissions import can_edit
-from commands.reminders.permissions import may_cancel
-from commands.reminders.permissions import require_can_remind_group
-from commands.reminders.permissions import require_reminder_quota
+from commands.reminders.permissions import (
+    can_edit,
+    require_can_edit,
+    require_can_remind_group,
+    require_reminder_quota,
+)
 from commands.reminders.rules import find_next_due_time
-from storage import audit
-from storage import reminders
-from storage.account import change_notices
-from storage.account import notifications
-from storage.db.short_ids import next_number
+from storage import audit, reminders
+from storage.account import change_notices, notifications
+from storage.db.short_ids import allocate_number
 from storage.groups import groups
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-LONGEST = timedelta(days=366)
+MAX_SNOOZE = timedelta(days=366)
 """The longest time for which a reminder can be snoozed."""
 
 
-def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+def add_reminder(ctx: CommandContext[UnitOfWork], command: AddReminder) -> Reply:
     """Add a reminder, or edit the one that `command.instead` names.
 
     Every reminder belongs to a group. If a private message does not identify one, a personal reminder is
@@ -64,22 +57,22 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     Raises:
         CommandError: The caller lacks permission or quota, the schedule is invalid, or an edit changes nothing.
     """
-    for_group, existing = command.to is To.GROUP, command.instead
+    for_group, existing = command.to is ReminderAudience.GROUP, command.instead
     if ctx.group_or_none is None:
-        first_group = None if for_group else next(_in_each_group(ctx), None)
+        first_group = None if for_group else next(_iter_group_contexts(ctx), None)
         if first_group is None:
             raise no_group_error(ctx, "")
         ctx = first_group
     if for_group:
         require_can_remind_group(ctx)
     if existing is not None:
-        may_cancel(ctx, existing)
+        require_can_edit(ctx, existing)
     else:
         require_reminder_quota(ctx, for_group=for_group)
 
-    timezone = ctx.group.zone if for_group else ctx.locale.zone
-    schedule = read_schedule(command.when, ctx.locale, timezone, ctx.now)
-    if for_group and schedule.rhythm is not None and schedule.rhythm.parts.freq is Freq.HOURLY:
+    timezone = ctx.group.timezone if for_group else ctx.locale.timezone
+    schedule = parse_schedule(command.when, ctx.locale, timezone, ctx.now)
+    if for_group and schedule.recurrence is not None and schedule.recurrence.rrule.freq is Frequency.HOURLY:
         example = Code(Text("every day 9:00"))
         raise invalid_argument(
             "when", Text("A group is reminded once a day at most. Write {example}.", example=example)
@@ -88,43 +81,45 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     values: dict[str, Any] = {
         "text": command.text,
         "for_group": for_group,
-        "recurrence": schedule.rhythm.rule if schedule.rhythm else "",
-        "recurrence_text": command.when if schedule.rhythm else "",
+        "recurrence": schedule.recurrence.rule if schedule.recurrence else "",
+        "recurrence_text": command.when if schedule.recurrence else "",
         "timezone": timezone,
-        "anchor": schedule.due,
-        "due_at": schedule.due,
+        "anchor": schedule.due_at,
+        "due_at": schedule.due_at,
     }
     if existing is not None:
         require_change({name: getattr(existing, name) for name in values}, values)
         reminder = existing.sqlmodel_update(values)
-        reminder.told_at = None
+        reminder.fired_at = None
     else:
         reminder = Reminder(
             key=ctx.generate_key(),
             group_id=ctx.group.id,
-            number=next_number(ctx.tx, ctx.group.id, "reminder"),
+            number=allocate_number(ctx.tx, ctx.group.id, "reminder"),
             author=ctx.membership.number,
             **values,
         )
         ctx.tx.add(reminder)
     schedule_reminder(ctx, reminder)
-    _record(ctx, "reminder.added", reminder)
-    return Reply((*views.added(reminder, ctx.locale.zone), *_warn_if_unreachable(ctx, reminder)))
+    _log_if_group_reminder(ctx, "reminder.added", reminder)
+    return Reply((*views.render_added(reminder, ctx.locale.timezone), *_warn_if_unreachable(ctx, reminder)))
 
 
 def _warn_if_unreachable(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> tuple[Block, ...]:
     """Return a warning if the reminder is personal and its author cannot receive private messages."""
-    settings = None if reminder.for_group else notifications.find_settings(ctx.tx, ctx.person.id or 0)
+    settings = None if reminder.for_group else notifications.find_settings(ctx.tx, ctx.person_id.id or 0)
     is_unreachable = settings is not None and (settings.account is None or settings.has_refused(ctx.now))
-    return (views.UNREACHABLE,) if is_unreachable else ()
+    return (views.UNREACHABLE_WARNING,) if is_unreachable else ()
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_reminder_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Add a date picker to the reminder form, and fill in the current values when editing.
 
     The choice of audience is left out if there is no channel in which the group could be reminded.
     """
-    existing: Reminder | None = known.get("instead")
+    existing: Reminder | None = arguments.get("instead")
 
     def customize_field(field: FormField) -> FormField:
         match field.name:
@@ -132,18 +127,23 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
                 return replace(field, value=field.value or existing.text)
             case "when" if field.value:
                 return field
-            case "when" if existing is not None and existing.typed:
-                return replace(field, value=existing.typed)
+            case "when" if existing is not None and existing.recurrence_text:
+                return replace(field, value=existing.recurrence_text)
             case "when" if existing is not None and existing.due_at is not None:
-                local = existing.due_at.astimezone(get_timezone(ctx.locale.zone))
+                local = existing.due_at.astimezone(get_timezone(ctx.locale.timezone))
                 return replace(
-                    field, input=FieldType.DATE, value=f"{local:%Y-%m-%d %H:%M}", at=existing.due_at
+                    field,
+                    field_type=FieldType.DATETIME,
+                    value=f"{local:%Y-%m-%d %H:%M}",
+                    initial_datetime=existing.due_at,
                 )
             case "when":
-                return replace(field, input=FieldType.DATE)
+                return replace(field, field_type=FieldType.DATETIME)
             case "to":
                 return replace(
-                    field, required=True, value=To.GROUP if existing and existing.for_group else field.value
+                    field,
+                    required=True,
+                    value=ReminderAudience.GROUP if existing and existing.for_group else field.value,
                 )
             case _:
                 return field
@@ -155,67 +155,74 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "to"))
     if existing is not None:
         form = replace(
-            form, title=Text("Edit"), submit=Text("Save"), kept=(*form.kept, ("instead", existing.short))
+            form,
+            title=Text("Edit"),
+            submit_label=Text("Save"),
+            draft_values=(*form.draft_values, ("instead", existing.short_id)),
         )
     return form.map_fields(customize_field)
 
 
-def list_reminders(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_reminders(ctx: CommandContext[UnitOfWork], command: ListReminders) -> Reply:
     """List the upcoming reminders that the caller can see, earliest first.
 
     Outside a group, the list covers all of the caller's groups.
     """
     upcoming: list[Reminder] = []
     editable_ids: set[int] = set()
-    contexts = _in_each_group(ctx) if ctx.group_or_none is None else (ctx,)
+    contexts = _iter_group_contexts(ctx) if ctx.group_or_none is None else (ctx,)
     for group_ctx in contexts:
-        in_group = reminders.coming(ctx.tx, group_ctx.group.id, group_ctx.membership.number, views.MOST + 1)
+        in_group = reminders.list_upcoming(
+            ctx.tx, group_ctx.group.id, group_ctx.membership.number, views.MAX_PER_MESSAGE + 1
+        )
         editable_ids |= {reminder.id for reminder in in_group if can_edit(group_ctx, reminder)}
         upcoming += in_group
     upcoming.sort(key=lambda reminder: reminder.due_at or ctx.now)
-    shown = upcoming[: views.MOST]
+    shown = upcoming[: views.MAX_PER_MESSAGE]
     has_more = len(upcoming) > len(shown)
-    return Reply(views.listed(shown, editable_ids, ctx.locale.zone, more=has_more))
+    return Reply(views.render_reminder_list(shown, editable_ids, ctx.locale.timezone, has_more=has_more))
 
 
-def _in_each_group(ctx: CommandContext[UnitOfWork]) -> Iterator[CommandContext[UnitOfWork]]:
+def _iter_group_contexts(ctx: CommandContext[UnitOfWork]) -> Iterator[CommandContext[UnitOfWork]]:
     """Yield a copy of the context for each group that the caller belongs to."""
-    for caller in groups.contexts_of(ctx.tx, ctx.account, ctx.person.id):
-        yield ctx.within(caller)
+    for caller in groups.iter_contexts(ctx.tx, ctx.account, ctx.person_id.id):
+        yield ctx.for_group(caller)
 
 
-def snooze(ctx: CommandContext[UnitOfWork], command: Snooze) -> Reply:
+def snooze_reminder(ctx: CommandContext[UnitOfWork], command: SnoozeReminder) -> Reply:
     """Make a reminder fire at the chosen time.
 
     A recurring reminder cannot be snoozed beyond its next regular occurrence.
     """
     reminder, until = command.reminder, command.until
-    if not ctx.now < until <= ctx.now + LONGEST:
+    if not ctx.now < until <= ctx.now + MAX_SNOOZE:
         raise invalid_argument("until", Text("Choose a time within the next year."))
     until = min(until, find_next_due_time(reminder, ctx.now) or until)
-    previous_due_at = reminder.comes_at
+    previous_due_at = reminder.snooze_from
     require_change(previous_due_at, until)
-    reminder.due_at, reminder.told_at = until, None
+    reminder.due_at, reminder.fired_at = until, None
     schedule_reminder(ctx, reminder)
-    blocks = views.render_next_time(reminder, ctx.locale.zone)
+    blocks = views.render_next_time(reminder, ctx.locale.timezone)
     # A reminder that has just fired has no earlier time to restore.
-    if previous_due_at and (undo := _undo(ctx, Snooze, reminder, previous_due_at)):
+    if previous_due_at and (undo := _make_undo_buttons(ctx, SnoozeReminder, reminder, previous_due_at)):
         blocks += (ButtonRow(undo),)
     return Reply(blocks)
 
 
-def _undo(
+def _make_undo_buttons(
     ctx: CommandContext[UnitOfWork],
     command: type[Command],
     reminder: Reminder,
-    due: datetime | None,
-    seq: int = 0,
+    previous_due_at: datetime | None,
+    audit_seq: int = 0,
 ) -> tuple[Button, ...]:
     """Build the Undo button, with the values that `restore_reminder` needs."""
-    return make_undo_buttons(ctx, command, reminder=reminder.key, due=due, now=reminder.due_at, seq=seq)
+    return make_undo_buttons(
+        ctx, command, reminder=reminder.key, due=previous_due_at, now=reminder.due_at, seq=audit_seq
+    )
 
 
-def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def restore_reminder(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo a snooze or a cancellation by restoring the previous due time.
 
     If that time has passed, the reminder fires at once.
@@ -223,59 +230,59 @@ def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply
     Raises:
         CommandError: The reminder has been rescheduled since.
     """
-    reminder = reminders.find_anywhere(ctx.tx, before["reminder"])
-    if reminder is None or (reminder.due_at and reminder.due_at.isoformat()) != before["now"]:
+    reminder = reminders.find_by_key(ctx.tx, undo_data["reminder"])
+    if reminder is None or (reminder.due_at and reminder.due_at.isoformat()) != undo_data["now"]:
         raise undo_conflict_error()
-    reminder.due_at = datetime.fromisoformat(before["due"]) if before["due"] else ctx.now
+    reminder.due_at = datetime.fromisoformat(undo_data["due"]) if undo_data["due"] else ctx.now
     schedule_reminder(ctx, reminder)
-    if before["seq"]:
-        _record(ctx, "reminder.added", reminder)
-        change_notices.retract_change_notice(ctx.tx, reminder.group_id, before["seq"], ctx.now)
-    return Reply(views.render_next_time(reminder, ctx.locale.zone))
+    if undo_data["seq"]:
+        _log_if_group_reminder(ctx, "reminder.added", reminder)
+        change_notices.retract_change_notice(ctx.tx, reminder.group_id, undo_data["seq"], ctx.now)
+    return Reply(views.render_next_time(reminder, ctx.locale.timezone))
 
 
-def done(ctx: CommandContext[UnitOfWork], command: Done) -> Reply:
+def complete_reminder(ctx: CommandContext[UnitOfWork], command: CompleteReminder) -> Reply:
     """Mark a reminder as done. A recurring reminder continues with its next occurrence."""
     reminder = command.reminder
     reminder.due_at = find_next_due_time(reminder, ctx.now) if reminder.due_at else None
-    reminder.told_at = None
+    reminder.fired_at = None
     schedule_reminder(ctx, reminder)
-    return Reply(views.ended(reminder))
+    return Reply(views.render_completed(reminder))
 
 
-def cancel(ctx: CommandContext[UnitOfWork], command: Cancel) -> Reply:
+def cancel_reminder(ctx: CommandContext[UnitOfWork], command: CancelReminder) -> Reply:
     """Cancel a reminder and all its future occurrences.
 
     If a coordinator cancels another member's group reminder, its author is notified.
     """
-    may_cancel(ctx, command.reminder)
-    if ctx.is_undo and command.reminder.told_at is not None:
+    require_can_edit(ctx, command.reminder)
+    if ctx.is_undo and command.reminder.fired_at is not None:
         raise undo_expired_error(Text("The reminder has come."))
     reminder, previous_due_at = command.reminder, command.reminder.due_at
     audit_seq = _cancel(ctx, reminder)
     if audit_seq:
         recipients = notifications.list_person_ids(ctx.tx, reminder.group_id, [reminder.author])
         change_notices.add_change_notice(ctx, audit_seq, reminder.text, recipients)
-    undo = _undo(ctx, Cancel, reminder, previous_due_at, audit_seq)
+    undo = _make_undo_buttons(ctx, CancelReminder, reminder, previous_due_at, audit_seq)
     return Reply(render_ended(Text("Cancelled:"), Text("{text}", text=reminder.text), buttons=undo))
 
 
-def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def on_members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Cancel the group reminders of removed members, if the removal also cancels what they posted."""
-    if not event.cancels:
+    if not event.cancel_posts:
         return
     for participant in event.participants:
-        for reminder in reminders.for_group_by(ctx.tx, ctx.group.id, participant):
+        for reminder in reminders.list_group_reminders(ctx.tx, ctx.group.id, participant):
             _cancel(ctx, reminder)
 
 
 def _cancel(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> int:
     """Cancel a reminder and return the sequence number of its audit entry, or 0 if it has none."""
-    reminder.due_at = reminder.told_at = None
+    reminder.due_at = reminder.fired_at = None
     schedule_reminder(ctx, reminder)
-    return _record(ctx, "reminder.cancelled", reminder)
+    return _log_if_group_reminder(ctx, "reminder.cancelled", reminder)
 
 
-def _record(ctx: CommandContext[UnitOfWork], kind: str, reminder: Reminder) -> int:
+def _log_if_group_reminder(ctx: CommandContext[UnitOfWork], kind: str, reminder: Reminder) -> int:
     """Write an audit entry and return its sequence number. Personal reminders are private, and return 0."""
     return audit.log_event(ctx, kind, reminder) if reminder.for_group else 0

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.framework.context import CommandContext
-from bot.models.delivery_log import NotificationKind, Reason
+from bot.models.delivery_log import DeliveryReason, NotificationKind
 from bot.models.members import GroupStatus
 from commands.reminders.notifications import enqueue_reminder
 from commands.reminders.rules import find_next_due_time
@@ -36,9 +36,9 @@ def schedule_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> No
     if reminder.due_at is not None:
         outbox.schedule_job(tx, FIRE_JOB, reminder.key, reminder.due_at)
         entry = _make_log_entry(tx, reminder, reminder.due_at)
-        delivery_log.save(tx, replace(entry, id=held.id if held else None), ctx.now)
+        delivery_log.save_notification(tx, replace(entry, id=held.id if held else None), ctx.now)
     elif held is not None:
-        delivery_log.save(tx, held.as_dropped(Reason.NOT_NEEDED), ctx.now)
+        delivery_log.save_notification(tx, held.as_dropped(DeliveryReason.NOT_NEEDED), ctx.now)
 
 
 def fire_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
@@ -55,11 +55,11 @@ def fire_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
 
     next_due_at = find_next_due_time(reminder, now)
     entry = delivery_log.find_held(tx, reminder.key) or _make_log_entry(tx, reminder, reminder.due_at)
-    person_id = notifications.person_of(tx, reminder.group_id, reminder.author)
-    is_closed = people.get_group(tx, reminder.group_id).stage is GroupStatus.CLOSED
+    person_id = notifications.find_participant_person_id(tx, reminder.group_id, reminder.author)
+    is_closed = people.get_group(tx, reminder.group_id).status is GroupStatus.CLOSED
     if is_closed or (person_id is None and not reminder.for_group):
-        delivery_log.save(tx, entry.as_dropped(Reason.NOT_A_MEMBER), now)
-        is_kept = not is_closed and _has_left_recently(tx, reminder, now)
+        delivery_log.save_notification(tx, entry.as_dropped(DeliveryReason.NOT_A_MEMBER), now)
+        is_kept = not is_closed and _has_author_left_recently(tx, reminder, now)
         reminder.due_at = next_due_at if is_kept else None
         schedule_reminder(ctx, reminder)
         return
@@ -68,14 +68,14 @@ def fire_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
     addresses = _list_addresses(tx, reminder, person_id)
     message_key = enqueue_reminder(ctx, reminder, addresses) if addresses else ""
     entries = [entry.as_queued(message_key, address, now) for address in addresses]
-    first, *others = entries or [entry.as_dropped(Reason.NO_ADDRESS)]
-    delivery_log.save(tx, first, now)
+    first, *others = entries or [entry.as_dropped(DeliveryReason.NO_ADDRESS)]
+    delivery_log.save_notification(tx, first, now)
     for other in others:  # Each further channel gets a log entry of its own.
-        delivery_log.save(tx, replace(other, id=None), now)
+        delivery_log.save_notification(tx, replace(other, id=None), now)
 
-    reminder.told_at = reminder.due_at
+    reminder.fired_at = reminder.due_at
     reminder.due_at = next_due_at
-    reminder.message = message_key
+    reminder.message_subject = message_key
     schedule_reminder(ctx, reminder)
 
 
@@ -83,22 +83,26 @@ def _list_addresses(tx: UnitOfWork, reminder: Reminder, person_id: int | None) -
     """List where a reminder is sent: the group's channels, or the private address of its author."""
     if reminder.for_group:
         return groups.list_channel_addresses(tx, reminder.group_id)
-    address = people.address_of(tx, person_id) if person_id else None
+    address = people.find_private_address(tx, person_id) if person_id else None
     return [address] if address else []
 
 
-def _has_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime) -> bool:
+def _has_author_left_recently(tx: UnitOfWork, reminder: Reminder, now: datetime) -> bool:
     membership = memberships.find_latest_by_number(tx, reminder.group_id, reminder.author)
-    return membership is not None and membership.until is not None and now - membership.until < REJOIN_PERIOD
+    return (
+        membership is not None
+        and membership.ended_at is not None
+        and now - membership.ended_at < REJOIN_PERIOD
+    )
 
 
 def _make_log_entry(tx: UnitOfWork, reminder: Reminder, due_at: datetime) -> Notification:
     return Notification(
-        person_id=notifications.person_of(tx, reminder.group_id, reminder.author),
+        person_id=notifications.find_participant_person_id(tx, reminder.group_id, reminder.author),
         group_id=reminder.group_id,
         kind=NotificationKind.REQUESTED,
-        thing=reminder.key,
-        short_id=reminder.short,
+        entity_key=reminder.key,
+        short_id=reminder.short_id,
         send_at=due_at,
-        reason=Reason.SCHEDULED,
+        reason=DeliveryReason.SCHEDULED,
     )

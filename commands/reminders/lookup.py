@@ -15,20 +15,20 @@ from storage.db.normalize import filter_matches
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-SUGGESTED = 100
+MAX_CANDIDATES = 100
 """The number of upcoming reminders that are searched for suggestions."""
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Reminder:
+def get_reminder(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Reminder:
     """Return the reminder that a short id such as "N-1", or the key of a button or job, refers to.
 
     Raises:
         CommandError: It does not exist in this group, or is another member's personal reminder.
     """
     if is_key:
-        reminder = reminders.find_anywhere(ctx.tx, typed)
+        reminder = reminders.find_by_key(ctx.tx, text)
     else:
-        reminder = reminders.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "n"))
+        reminder = reminders.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "n"))
     if reminder is not None and _is_visible(ctx, reminder):
         return reminder
     raise not_found(Text("I cannot find this reminder. To see yours: {list}", list=Code("/reminder list")))
@@ -41,13 +41,17 @@ def _is_visible(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
     return reminder.group_id == ctx.group.id and (reminder.for_group or is_author)
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_reminders(
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest the upcoming reminders that the caller can see and whose id or text matches the input."""
     if ctx.membership_or_none is None:
         return ()
-    upcoming = reminders.coming(ctx.tx, ctx.group.id, ctx.membership.number, SUGGESTED)
-    matches = filter_matches(upcoming, typed, suits, lambda reminder: f"{reminder.short} {reminder.text}")
+    upcoming = reminders.list_upcoming(ctx.tx, ctx.group.id, ctx.membership.number, MAX_CANDIDATES)
+    matches = filter_matches(
+        upcoming, text, is_suitable, lambda reminder: f"{reminder.short_id} {reminder.text}"
+    )
     return [
-        Suggestion(reminder.short, Text("{id} {text}", id=reminder.short, text=reminder.text))
+        Suggestion(reminder.short_id, Text("{id} {text}", id=reminder.short_id, text=reminder.text))
         for reminder in matches
     ]

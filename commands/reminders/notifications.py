@@ -17,9 +17,9 @@ from storage.members import people
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-MESSAGE = "reminder told"
+REMINDER_MESSAGE = "reminder told"
 """The kind of the outbox message that delivers due reminders."""
-UNDELIVERED_SHOWN = timedelta(days=8)
+UNDELIVERED_PERIOD = timedelta(days=8)
 """How long a reminder that could not be delivered stays in the inbox."""
 
 
@@ -31,44 +31,46 @@ def enqueue_reminder(ctx: CommandContext[UnitOfWork], reminder: Reminder, addres
     """
     tx = ctx.tx
     tx.write_deferred()
-    for unsent_key in reminders.list_unsent_messages(tx, MESSAGE, addresses[0]):
-        others = [other for other in reminders.told_in(tx, unsent_key) if other.id != reminder.id]
-        has_room = len(others) < views.MOST and all(other.group_id == reminder.group_id for other in others)
-        if has_room and outbox.hold_back(tx, MESSAGE, unsent_key) == len(addresses):
+    for unsent_key in reminders.list_unsent_messages(tx, REMINDER_MESSAGE, addresses[0]):
+        others = [other for other in reminders.list_in_message(tx, unsent_key) if other.id != reminder.id]
+        has_room = len(others) < views.MAX_PER_MESSAGE and all(
+            other.group_id == reminder.group_id for other in others
+        )
+        if has_room and outbox.lock_untried_messages(tx, REMINDER_MESSAGE, unsent_key) == len(addresses):
             return unsent_key
     message_key = ctx.generate_key()
     for address in addresses:
-        outbox.enqueue_message(tx, MESSAGE, message_key, address, ctx.now)
+        outbox.enqueue_message(tx, REMINDER_MESSAGE, message_key, address, ctx.now)
     return message_key
 
 
-def render_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_reminder_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a message with those of its reminders that have not been completed since it was queued.
 
     Returns:
         The content, or None if no reminder is left, the group is closed or the recipient is unknown.
     """
-    due = reminders.told_in(context.tx, context.subject)
+    due = reminders.list_in_message(context.tx, context.subject)
     if not due:
         return None
     group = people.get_group(context.tx, due[0].group_id)
-    locale = people.reader_at(context.tx, context.address, group)
-    if group.stage is GroupStatus.CLOSED or locale is None:
+    locale = people.find_recipient_locale(context.tx, context.address, group)
+    if group.status is GroupStatus.CLOSED or locale is None:
         return None
     return MessageContent(
-        views.due_now(due, context.now),
+        views.render_due_reminders(due, context.now),
         locale,
-        deleted_after=DAY if due[0].for_group else None,
+        delete_after=DAY if due[0].for_group else None,
         mentioned=frozenset(reminder.key for reminder in due),
     )
 
 
-def list_needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each of the caller's recent reminders that could not be delivered.
 
     The notification planner gets none of them, because reminders send their own messages.
     """
-    if ctx.person.id is None or ctx.is_planning:
+    if ctx.person_id.id is None or ctx.is_planning:
         return
-    for reminder in reminders.list_undelivered(ctx.tx, ctx.person.id, ctx.now - UNDELIVERED_SHOWN):
-        yield views.need(reminder)
+    for reminder in reminders.list_undelivered(ctx.tx, ctx.person_id.id, ctx.now - UNDELIVERED_PERIOD):
+        yield views.make_inbox_item(reminder)

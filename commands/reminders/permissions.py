@@ -12,13 +12,13 @@ from storage.groups import groups
 from storage.reminders import Reminder
 from storage.session import UnitOfWork
 
-MOST = 50
+MAX_REMINDERS = 50
 """The maximum number of upcoming reminders that a member may have in one group."""
-REMINDERS = DailyQuota(
-    member=MOST,
-    new=10,
-    facilitator=MOST,
-    text=lambda n: Plural(
+UPCOMING_QUOTA = DailyQuota(
+    member=MAX_REMINDERS,
+    new_member=10,
+    facilitator=MAX_REMINDERS,
+    format_error=lambda n: Plural(
         "You have {n} reminder. Stop one first: {list}",
         "You have {n} reminders. Stop one first: {list}",
         n=n,
@@ -26,12 +26,12 @@ REMINDERS = DailyQuota(
     ),
 )
 """The limit on a member's upcoming reminders, which is lower for new members."""
-FOR_GROUP = DailyQuota(
+GROUP_REMINDER_QUOTA = DailyQuota(
     member=1,
-    new=0,
-    facilitator=MOST,
-    kinds=("reminder.added",),
-    text=lambda n: (
+    new_member=0,
+    facilitator=MAX_REMINDERS,
+    audit_kinds=("reminder.added",),
+    format_error=lambda n: (
         Plural(
             "You set {n} reminder for the group today. You can set more tomorrow.",
             "You set {n} reminders for the group today. You can set more tomorrow.",
@@ -49,10 +49,10 @@ FOR_GROUP = DailyQuota(
 
 def can_edit(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> bool:
     """Return whether the caller is the reminder's author or a coordinator."""
-    return ctx.membership.number == reminder.author or ctx.membership.acts_as is Role.COORDINATOR
+    return ctx.membership.number == reminder.author or ctx.membership.effective_role is Role.COORDINATOR
 
 
-def may_cancel(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
+def require_can_edit(ctx: CommandContext[UnitOfWork], reminder: Reminder) -> None:
     """Check that the caller may edit or cancel the reminder.
 
     Raises:
@@ -68,7 +68,7 @@ def require_can_remind_group(ctx: CommandContext[UnitOfWork]) -> None:
     Raises:
         CommandError: The caller is an observer, or the group has no channel to post in.
     """
-    if ctx.membership.acts_as.rank < Role.MEMBER.rank:
+    if ctx.membership.effective_role.rank < Role.MEMBER.rank:
         raise permission_denied(Text("Observers can only remind themselves."))
     if not groups.list_channel_addresses(ctx.tx, ctx.group.id):
         raise CommandError(Text("This group has no channel. I can remind only you."))
@@ -80,11 +80,13 @@ def require_reminder_quota(ctx: CommandContext[UnitOfWork], *, for_group: bool) 
     Raises:
         CommandError: They have too many upcoming reminders, or have used today's quota of group reminders.
     """
-    upcoming = reminders.count(ctx.tx, ctx.group.id, ctx.membership.number)
-    if upcoming >= MOST:  # This limit also applies to callers who are exempt from quotas.
+    upcoming = reminders.count_upcoming(ctx.tx, ctx.group.id, ctx.membership.number)
+    if upcoming >= MAX_REMINDERS:  # This limit also applies to callers who are exempt from quotas.
         raise CommandError(
-            Text("You have {n} reminders. Stop one first: {list}", n=MOST, list=Code("/reminder list"))
+            Text(
+                "You have {n} reminders. Stop one first: {list}", n=MAX_REMINDERS, list=Code("/reminder list")
+            )
         )
-    require_quota(ctx, REMINDERS, spent=upcoming)
+    require_quota(ctx, UPCOMING_QUOTA, used=upcoming)
     if for_group:
-        require_quota(ctx, FOR_GROUP)
+        require_quota(ctx, GROUP_REMINDER_QUOTA)

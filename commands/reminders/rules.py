@@ -14,6 +14,6 @@ def find_next_due_time(reminder: Reminder, after: datetime) -> datetime | None:
     Returns:
         The occurrence in UTC, or None if the reminder does not recur or has no further occurrence.
     """
-    if not reminder.rhythm:
+    if not reminder.recurrence:
         return None
-    return find_next_occurrence(Recurrence(reminder.rhythm), reminder.zone, after, reminder.anchor)
+    return find_next_occurrence(Recurrence(reminder.recurrence), reminder.timezone, after, reminder.anchor)

@@ -14,35 +14,43 @@ from bot.i18n import Plural, Text
 from commands.rotation import commands, jobs, lookup, notifications, permissions, summaries
 from commands.rotation.handlers import create, draw, participants, planning, platform_role, show, turns
 from storage.rotation import rotations
-from storage.rotation.turns import TurnStatus, in_states
+from storage.rotation.turns import TurnStatus, make_inbox_query
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="rota",
     description=Text("rotation: who facilitates, and when"),
     commands=(
-        Handler(commands.Create, create.create, customize_form=create.window),
-        Handler(commands.Show, show.show),
-        Handler(commands.Next, show.show_next),
-        Handler(commands.ConfirmTurn, turns.confirm, {"turn": permissions.may_answer}),
-        Handler(commands.Decline, turns.decline, {"turn": permissions.may_answer}),
+        Handler(
+            commands.CreateRotation, create.create_rotation, customize_form=create.customize_rotation_form
+        ),
+        Handler(commands.ExplainOrder, show.explain_order),
+        Handler(commands.ShowRotation, show.show_rotation),
+        Handler(commands.ConfirmTurn, turns.confirm_turn, {"turn": permissions.require_can_answer}),
+        Handler(commands.DeclineTurn, turns.decline_turn, {"turn": permissions.require_can_answer}),
         Handler(
             commands.SwapTurn,
-            turns.swap,
-            {"turn": permissions.may_swap, "for": permissions.may_be_given_for},
-            suits={"turn": lookup.is_next},
-            customize_form=turns.swap_window,
+            turns.request_swap,
+            {"turn": permissions.require_can_swap, "for": permissions.require_can_swap_for},
+            suggestion_filters={"turn": lookup.is_callers_next_turn},
+            customize_form=turns.customize_swap_form,
         ),
-        Handler(commands.Override, participants.override, {"turn": permissions.may_override}),
-        Handler(commands.Leave, participants.leave, {"rota": permissions.must_run}),
-        Handler(commands.Draw, draw.draw, {"rota": permissions.must_run}),
         Handler(
-            commands.End,
-            create.end,
-            {"rota": permissions.must_run},
-            undo=create.resume,
+            commands.OverrideTurn, participants.override_turn, {"turn": permissions.require_can_override}
         ),
-        Handler(commands.Badge, platform_role.again, {"rota": permissions.must_run}),
+        Handler(
+            commands.OptOutOfRotation, participants.set_rotation_opt_out, {"rota": permissions.require_active}
+        ),
+        Handler(commands.DrawOrder, draw.draw_rotation_order, {"rota": permissions.require_active}),
+        Handler(
+            commands.EndRotation,
+            create.end_rotation,
+            {"rota": permissions.require_active},
+            undo=create.resume_rotation,
+        ),
+        Handler(
+            commands.SyncPlatformRole, platform_role.retry_role_sync, {"rota": permissions.require_active}
+        ),
     ),
     jobs=(
         Job(platform_role.CHECK_ROLE_JOB, "rota", jobs.report_refused_role),
@@ -53,43 +61,52 @@ feature = Feature[UnitOfWork](
     entities=(
         Lookup(
             "rota",
-            lookup.find_rota,
-            lookup.suggest_rotas,
-            letter="R",
-            which=Text("Which rotation do you mean?"),
+            lookup.get_rotation,
+            lookup.suggest_rotations,
+            id_prefix="R",
+            choice_prompt=Text("Which rotation do you mean?"),
         ),
         Lookup(
-            "turn", lookup.find_turn, lookup.suggest_turns, letter="T", which=Text("Which turn do you mean?")
+            "turn",
+            lookup.get_turn,
+            lookup.suggest_turns,
+            id_prefix="T",
+            choice_prompt=Text("Which turn do you mean?"),
         ),
-        Lookup("rota or turn", lookup.find_either, lookup.suggest_rotas, began=lookup.public_until),
+        Lookup(
+            "rota or turn",
+            lookup.get_rotation_or_turn,
+            lookup.suggest_rotations,
+            get_start_time=lookup.get_publication_time,
+        ),
     ),
     messages=(
-        MessageType(notifications.DRAW_MESSAGE, notifications.posted),
-        MessageType(notifications.BADGE, notifications.given),
+        MessageType(notifications.DRAW_MESSAGE, notifications.render_draw_message),
+        MessageType(notifications.PLATFORM_ROLE_MESSAGE, notifications.render_platform_role),
     ),
-    listeners={MemberLeft: participants.member_left, MembersChanged: participants.members_changed},
+    listeners={MemberLeft: participants.on_member_left, MembersChanged: participants.on_members_changed},
     hooks=(
         hooks.inbox(
-            notifications.needs,
+            notifications.list_inbox_items,
             notifications.list_role_failures,
             precheck=(
-                in_states(TurnStatus.PLANNED, TurnStatus.GIVEN, TurnStatus.RUNNING),
-                rotations.BADGE_REFUSED,
+                make_inbox_query(TurnStatus.PLANNED, TurnStatus.ASSIGNED, TurnStatus.RUNNING),
+                rotations.INBOX_QUERY,
             ),
         ),
         hooks.summary_items(
             {
-                SummarySection.STANDING: summaries.now,
-                SummarySection.SERVING: summaries.serving,
-                SummarySection.COMING: summaries.coming,
-                SummarySection.OFFERS: summaries.offers,
+                SummarySection.STATUS: summaries.list_current_holders,
+                SummarySection.CURRENT_TURNS: summaries.list_pinned_card_items,
+                SummarySection.UPCOMING: summaries.list_upcoming_turns,
+                SummarySection.SETUP_TIPS: summaries.list_feature_tips,
             }
         ),
-        hooks.calendar_events(summaries.dates),
-        hooks.group_page(summaries.on_group_page),
-        hooks.stakeholder_shares(summaries.shares),
+        hooks.calendar_events(summaries.list_calendar_events),
+        hooks.group_page(summaries.render_group_page_section),
+        hooks.stakeholder_shares(summaries.list_stakeholder_shares),
     ),
-    powers={
+    privileged_acts={
         "turn.overridden": PrivilegedAct(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),
     },
     audit={

@@ -32,8 +32,8 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Code, Text, join_or
-from commands.rotation.rules.order import Share
-from commands.rotation.rules.role_input import read_role
+from commands.rotation.rules.order import SharingRule
+from commands.rotation.rules.role_input import parse_role_name
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn
 
@@ -41,17 +41,17 @@ MAX_ROLE_LENGTH = 60
 MAX_REASON_LENGTH = 500
 MAX_SOURCES_LENGTH = 1000
 
-_rota = EntityParam("rota", description=Text("R-1, or its role"))
-_only_rota = replace(_rota, bare=True)
+_ROTATION_PARAM = EntityParam("rota", description=Text("R-1, or its role"))
+_FINAL_ROTATION_PARAM = replace(_ROTATION_PARAM, bare=True)
 """A rotation as the last argument, where a role of several words needs no quotes."""
-_turn = EntityParam("turn", description=Text("T-1"), label=Text("Which turn?"))
-_WHY = Text("Why?")
+_TURN_PARAM = EntityParam("turn", description=Text("T-1"), label=Text("Which turn?"))
+_REASON_LABEL = Text("Why?")
 
 
-BADGE = Text("Role or user group for the facilitator")
+PLATFORM_ROLE_LABEL = Text("Role or user group for the facilitator")
 
 
-class Create(Command):
+class CreateRotation(Command):
     path = "rota create"
     aliases = ("rota create facilitator role:facilitator",)
     description = Text("Set up a rotation")
@@ -66,7 +66,7 @@ class Create(Command):
         CustomParam(
             description=Text("facilitator"),
             label=Text("Role"),
-            parse=read_role,
+            parse=parse_role_name,
             hint=Text("Such as facilitator."),
             max_length=MAX_ROLE_LENGTH,
             bare=False,
@@ -90,8 +90,8 @@ class Create(Command):
         DateTimeParam(
             description=Text("next monday"),
             label=Text("First turn"),
-            purpose=DayBoundary.FIRST_DAY,
-            day=True,
+            boundary=DayBoundary.FIRST_DAY,
+            date_only=True,
             needs_name=True,
         ),
     ] = None
@@ -104,28 +104,31 @@ class Create(Command):
         ),
     ] = ()
     share: Annotated[
-        Share,
+        SharingRule,
         ChoiceParam(
             description=Text("equal, or members"),
             label=Text("Turns are shared"),
-            choices=Share,
-            labels=((Share.EQUAL, Text("equally")), (Share.MEMBERS, Text("by number of members"))),
+            choices=SharingRule,
+            labels=(
+                (SharingRule.EQUAL, Text("equally")),
+                (SharingRule.MEMBERS, Text("by number of members")),
+            ),
         ),
-    ] = Share.EQUAL
+    ] = SharingRule.EQUAL
     holders: Annotated[int, IntParam(description=Text("how many share a turn"), min_value=1, max_value=5)] = 1
     badge: Annotated[
         tuple[str, ...],
         ListParam(
             description=Text("a role or user group that moves with each turn"),
-            label=BADGE,
+            label=PLATFORM_ROLE_LABEL,
             max_items=1,
-            roles=True,
+            allow_user_groups=True,
         ),
     ] = ()
     sure: Annotated[bool, BoolParam(description=Text("yes: start without showing the turns first"))] = False
 
 
-class Show(Command):
+class ExplainOrder(Command):
     path = "rota show"
     description = Text("Show why it is whose turn")
     title = Text("Why this order?")
@@ -139,7 +142,7 @@ class Show(Command):
     ] = None
 
 
-class Next(Command):
+class ShowRotation(Command):
     path = "rota next"
     aliases = ("manage rotation", "rota", "turn", "turns", "rotation")
     title = Text("Rotation")
@@ -149,7 +152,7 @@ class Next(Command):
     example = "/rota next"
     entry_points = (MenuItem(Menu.MANAGE), Page("turns"), Modal())
 
-    rota: Annotated[Rotation | None, _only_rota] = None
+    rota: Annotated[Rotation | None, _FINAL_ROTATION_PARAM] = None
 
 
 class ConfirmTurn(Command):
@@ -159,10 +162,10 @@ class ConfirmTurn(Command):
     long_running = True
     example = "/rota confirm T-1"
 
-    turn: Annotated[Turn | None, _turn] = None
+    turn: Annotated[Turn | None, _TURN_PARAM] = None
 
 
-class Decline(Command):
+class DeclineTurn(Command):
     path = "rota decline"
     aliases = ("turn no",)
     description = Text("Say that you cannot")
@@ -170,9 +173,9 @@ class Decline(Command):
     example = "/rota decline T-1"
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    turn: Annotated[Turn | None, _turn] = None
+    turn: Annotated[Turn | None, _TURN_PARAM] = None
     reason: Annotated[
-        str, LongTextParam(description=Text("I travel"), label=_WHY, max_length=MAX_REASON_LENGTH)
+        str, LongTextParam(description=Text("I travel"), label=_REASON_LABEL, max_length=MAX_REASON_LENGTH)
     ] = ""
 
 
@@ -184,14 +187,14 @@ class SwapTurn(Command):
     example = "/rota swap T-1 @ben"
     form = FormSpec(Text("Ask"))
 
-    turn: Annotated[Turn, _turn]
+    turn: Annotated[Turn, _TURN_PARAM]
     who: Annotated[PersonRef, PersonParam(description=Text("@ben"), label=Text("Swap with"))]
     for_: Annotated[
         Turn | None, EntityParam("turn", description=Text("T-2, or nothing for their next turn"))
     ] = None
 
 
-class Override(Command):
+class OverrideTurn(Command):
     path = "rota override"
     description = Text("Choose who has a turn, or nobody")
     title = Text("Choose somebody")
@@ -200,12 +203,13 @@ class Override(Command):
     example = Text('/rota override T-1 @ben "Ana is ill"')
     form = FormSpec(Text("Save"))
 
-    turn: Annotated[Turn, _turn]
+    turn: Annotated[Turn, _TURN_PARAM]
     who: Annotated[
-        PersonRef | None, PersonParam(description=Text("@ben, or nobody"), label=Text("Who?"), nobody=True)
+        PersonRef | None,
+        PersonParam(description=Text("@ben, or nobody"), label=Text("Who?"), allow_nobody=True),
     ]
     reason: Annotated[
-        str, TextParam(description=Text("Ana is ill"), label=_WHY, max_length=MAX_REASON_LENGTH)
+        str, TextParam(description=Text("Ana is ill"), label=_REASON_LABEL, max_length=MAX_REASON_LENGTH)
     ]
     instead: Annotated[
         PersonRef | None,
@@ -213,19 +217,19 @@ class Override(Command):
     ] = None
 
 
-class Leave(Command):
+class OptOutOfRotation(Command):
     path = "rota leave"
     description = Text("Take no turns, or take part again")
     title = Text("Leave me out")
     long_running = True
     example = "/rota leave R-1"
 
-    rota: Annotated[Rotation, _rota]
+    rota: Annotated[Rotation, _ROTATION_PARAM]
     back: Annotated[bool, BoolParam(description=Text("yes: take part again"))] = False
     who: Annotated[PersonRef | None, PersonParam(description=Text("for coordinators: somebody else"))] = None
 
 
-class Draw(Command):
+class DrawOrder(Command):
     path = "rota draw"
     description = Text("Draw the order in public")
     title = Text("Draw the order")
@@ -234,7 +238,7 @@ class Draw(Command):
     example = Text('/rota draw R-1 "EuroMillions of 4 December"')
     form = FormSpec(Text("Draw"), ("per_organisation",))
 
-    rota: Annotated[Rotation, _rota]
+    rota: Annotated[Rotation, _ROTATION_PARAM]
     sources: Annotated[
         str,
         TextParam(
@@ -254,7 +258,7 @@ class Draw(Command):
     ] = 0
 
 
-class End(Command):
+class EndRotation(Command):
     path = "rota end"
     description = Text("End a rotation")
     title = Text("End rotation")
@@ -268,16 +272,16 @@ class End(Command):
     )
 
     reason: Annotated[
-        str, LongTextParam(description=Text("why"), label=_WHY, max_length=MAX_REASON_LENGTH)
+        str, LongTextParam(description=Text("why"), label=_REASON_LABEL, max_length=MAX_REASON_LENGTH)
     ] = ""
 
-    rota: Annotated[Rotation, _only_rota]
+    rota: Annotated[Rotation, _FINAL_ROTATION_PARAM]
 
 
-class Badge(Command):
+class SyncPlatformRole(Command):
     path = "rota badge"
     description = Text("Give the role of a rotation again")
     permission = Permission.COORDINATOR
     example = "/rota badge R-1"
 
-    rota: Annotated[Rotation, _only_rota]
+    rota: Annotated[Rotation, _FINAL_ROTATION_PARAM]

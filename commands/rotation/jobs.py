@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
-from commands.rotation.handlers.participants import note_absences, update_roles
-from commands.rotation.handlers.planning import FINISH_JOB, cancel_timers, update_turns
+from commands.rotation.handlers.participants import update_absences, update_temporary_roles
+from commands.rotation.handlers.planning import FINISH_JOB, cancel_turn_preparation, update_turns
 from storage import audit
 from storage.account import delivery_log
 from storage.engine import outbox
@@ -24,50 +24,50 @@ def offer_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
 
     This also runs when a holder's absence starts or ends during the turn.
     """
-    note_absences(ctx, turn)
-    if people.get_group(ctx.tx, turn.group_id).stage is not GroupStatus.CLOSED:
-        update_turns(ctx, turn.rota_id)
+    update_absences(ctx, turn)
+    if people.get_group(ctx.tx, turn.group_id).status is not GroupStatus.CLOSED:
+        update_turns(ctx, turn.rotation_id)
 
 
 def start_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Start a turn and give its holders their roles. Skip it if it has none; cancel it in a closed group."""
     tx, now = ctx.tx, ctx.now
-    if not turn.is_ahead:
+    if not turn.is_upcoming:
         return
     group = people.get_group(tx, turn.group_id)
-    if group.stage is GroupStatus.CLOSED:
-        cancel_timers(ctx, turn)
-        turns.to_change(tx, turn.id, now).state = TurnStatus.CANCELLED
+    if group.status is GroupStatus.CLOSED:
+        cancel_turn_preparation(ctx, turn)
+        turns.edit_turn(tx, turn.id, now).state = TurnStatus.CANCELLED
         return
     holders: list[int] = []
-    members = pools.members(tx, rotations.get_by_id(tx, turn.rota_id), now)
+    members = pools.get_pool_members(tx, rotations.get_by_id(tx, turn.rotation_id), now)
     # A turn missed entirely during downtime was never offered.
     if turn.state != TurnStatus.PLANNED or now < turn.ends_at:
-        update_turns(ctx, turn.rota_id, members)
+        update_turns(ctx, turn.rotation_id, members)
         holders = [holder.participant for holder in turns.get_by_id(tx, turn.id).holders]
-    cancel_timers(ctx, turn)
-    turns.to_change(tx, turn.id, now).state = TurnStatus.RUNNING if holders else TurnStatus.SKIPPED
+    cancel_turn_preparation(ctx, turn)
+    turns.edit_turn(tx, turn.id, now).state = TurnStatus.RUNNING if holders else TurnStatus.SKIPPED
     audit.log_event(
-        ctx, "turn.began" if holders else "turn.skipped", turn, {"holders": list(holders)}, by=None
+        ctx, "turn.began" if holders else "turn.skipped", turn, {"holders": list(holders)}, actor=None
     )
     if holders:
         outbox.schedule_job(tx, FINISH_JOB, turn.key, turn.ends_at)
-        update_roles(ctx, group.id)
+        update_temporary_roles(ctx, group.id)
         delivery_log.wake_participants(tx, group.id, holders, now)
-    update_turns(ctx, turn.rota_id, members)
+    update_turns(ctx, turn.rotation_id, members)
 
 
 def finish_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Finish a running turn, and revoke its temporary role and platform role."""
     if turn.state == TurnStatus.RUNNING:
-        turns.to_change(ctx.tx, turn.id, ctx.now).state = TurnStatus.OVER
-        audit.log_event(ctx, "turn.ended", turn, by=None)
-        update_roles(ctx, turn.group_id)
+        turns.edit_turn(ctx.tx, turn.id, ctx.now).state = TurnStatus.ENDED
+        audit.log_event(ctx, "turn.ended", turn, actor=None)
+        update_temporary_roles(ctx, turn.group_id)
 
 
-def report_refused_role(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
+def report_refused_role(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> None:
     """Notify the coordinators if the platform refused to assign a rotation's role."""
-    group_id = rota.group_id
-    if any(failure.key == rota.key for failure in rotations.refused_badges(ctx.tx, group_id)):
+    group_id = rotation.group_id
+    if any(failure.key == rotation.key for failure in rotations.list_failed_role_syncs(ctx.tx, group_id)):
         for coordinator in memberships.list_coordinators(ctx.tx, group_id):
-            delivery_log.wake(ctx.tx, coordinator.person_id, ctx.now)
+            delivery_log.wake_planner(ctx.tx, coordinator.person_id, ctx.now)

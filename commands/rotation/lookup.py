@@ -12,13 +12,13 @@ from bot.errors import CommandError, ErrorCode, not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.framework.params import PersonRef
-from bot.i18n import Code, ShortDay, Text, join_and, verbatim
+from bot.i18n import Code, ShortDay, Text, join_and, verbatim_text
 from bot.models.interactions import Suggestion, SystemActor
 from bot.parse.schedule import parse_datetime_argument
 from bot.parse.tokenizer import parse_id_number
 from bot.parse.values import ConversionError
 from commands.rotation import views
-from commands.rotation.rules.role_input import called, meant
+from commands.rotation.rules.role_input import list_role_synonyms, normalize_role_name
 from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import groups
 from storage.members import memberships, people
@@ -28,30 +28,30 @@ from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn, TurnStatus
 from storage.session import UnitOfWork
 
-SUGGESTED = 25
+MAX_SUGGESTIONS = 25
 
 
-def find_rota(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Rotation:
+def get_rotation(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Rotation:
     """Return the rotation that a short id such as "R-1", a role name or a key refers to.
 
     Raises:
         CommandError: The group has no such rotation, or several active ones have that role.
     """
-    is_job = ctx.request.actor is SystemActor.CLOCK
+    is_job = ctx.request.actor is SystemActor.SCHEDULER
     if is_key or is_job:
-        rotation = rotations.by_key(ctx.tx, typed)
-    elif number := parse_id_number(typed, "r"):
-        rotation = rotations.by_number(ctx.tx, ctx.group.id, number)
+        rotation = rotations.find_by_key(ctx.tx, text)
+    elif number := parse_id_number(text, "r"):
+        rotation = rotations.find_by_number(ctx.tx, ctx.group.id, number)
     else:
-        rotation = _by_role(ctx, typed)
+        rotation = _find_by_role(ctx, text)
     if rotation is None or not (is_job or rotation.group_id == ctx.group.id):
         raise not_found(Text("There is no such rotation in this group."))
     return rotation
 
 
-def _by_role(ctx: CommandContext[UnitOfWork], typed: str) -> Rotation | None:
+def _find_by_role(ctx: CommandContext[UnitOfWork], text: str) -> Rotation | None:
     """Return the role's active rotation, or else its latest. Raise `CommandError` if several are active."""
-    role = normalize_name(meant(" ".join(typed.split())))
+    role = normalize_name(normalize_role_name(" ".join(text.split())))
     matches = [
         rotation
         for rotation in rotations.list_rotations(ctx.tx, ctx.group.id)
@@ -59,12 +59,12 @@ def _by_role(ctx: CommandContext[UnitOfWork], typed: str) -> Rotation | None:
     ]
     active = [rotation for rotation in matches if not rotation.ended]
     if len(active) > 1:
-        short_ids = join_and(*(Code(rotation.short) for rotation in active))
+        short_ids = join_and(*(Code(rotation.short_id) for rotation in active))
         raise CommandError(Text("Which one do you mean, {rotas}?", rotas=short_ids), ErrorCode.MALFORMED)
     return next(iter(active or matches[-1:]), None)
 
 
-def find_turn(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Turn:
+def get_turn(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Turn:
     """Return the turn that a short id such as "T-1", or a key, refers to.
 
     A job finds the turns of all groups, and locks the group before the turn is read.
@@ -72,11 +72,11 @@ def find_turn(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Turn
     Raises:
         CommandError: The group has no such turn.
     """
-    is_job = ctx.request.actor is SystemActor.CLOCK
+    is_job = ctx.request.actor is SystemActor.SCHEDULER
     if is_key or is_job:
-        turn = turns.by_key(ctx.tx, typed)
+        turn = turns.find_by_key(ctx.tx, text)
     else:
-        turn = turns.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "t"))
+        turn = turns.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "t"))
     if turn is None or not (is_job or turn.group_id == ctx.group.id):
         raise not_found(Text("There is no such turn in this group."))
     if is_job:
@@ -85,71 +85,77 @@ def find_turn(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Turn
     return turn
 
 
-def find_either(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Rotation | Turn:
+def get_rotation_or_turn(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Rotation | Turn:
     """Return a turn if the input is a turn's short id or key, and otherwise a rotation."""
     is_turn = (
-        turns.by_key(ctx.tx, typed) if is_key else typed.strip()[:1] in "tT" and parse_id_number(typed, "t")
+        turns.find_by_key(ctx.tx, text) if is_key else text.strip()[:1] in "tT" and parse_id_number(text, "t")
     )
-    return find_turn(ctx, typed, is_key) if is_turn else find_rota(ctx, typed, is_key)
+    return get_turn(ctx, text, is_key) if is_turn else get_rotation(ctx, text, is_key)
 
 
-def public_until(thing: Rotation | Turn) -> datetime:
+def get_publication_time(entity: Rotation | Turn) -> datetime:
     """Return the time at which the group must have been public for outsiders to see a turn or rotation.
 
     For a turn this is its end. A rotation is always shown as it is now, so it gets the latest possible time.
     """
-    return thing.ends_at if isinstance(thing, Turn) else datetime.max.replace(tzinfo=UTC)
+    return entity.ends_at if isinstance(entity, Turn) else datetime.max.replace(tzinfo=UTC)
 
 
-def suggest_rotas(
-    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+def suggest_rotations(
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest the rotations whose id or role matches the input, active ones first."""
     if ctx.group_or_none is None:
         return ()
     candidates = rotations.list_rotations(ctx.tx, ctx.group.id)
     matches = filter_matches(
-        candidates, typed, suits, lambda rotation: " ".join((rotation.short, *called(rotation.role)))
+        candidates,
+        text,
+        is_suitable,
+        lambda rotation: " ".join((rotation.short_id, *list_role_synonyms(rotation.role))),
     )
     matches.sort(key=lambda rotation: rotation.ended)
     return [
-        Suggestion(rotation.short, Text("{rota} {role}", rota=rotation.short, role=verbatim(rotation.role)))
-        for rotation in matches[:SUGGESTED]
+        Suggestion(
+            rotation.short_id,
+            Text("{rota} {role}", rota=rotation.short_id, role=verbatim_text(rotation.role)),
+        )
+        for rotation in matches[:MAX_SUGGESTIONS]
     ]
 
 
 def suggest_turns(
-    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest running and upcoming turns, the caller's own first. A date matches the turns that include it."""
     if ctx.group_or_none is None:
         return ()
     number = ctx.membership_or_none.number if ctx.membership_or_none else 0
-    candidates = turns.ending_after(ctx.tx, ctx.group.id, ctx.now)
-    remaining = (turn for turn in candidates if turn.is_ahead or turn.state == TurnStatus.RUNNING)
-    day = _day(ctx, typed)
+    candidates = turns.list_ending_after(ctx.tx, ctx.group.id, ctx.now)
+    remaining = (turn for turn in candidates if turn.is_upcoming or turn.state == TurnStatus.RUNNING)
+    day = _parse_day(ctx, text)
     remaining = (turn for turn in remaining if day is None or turn.starts_at <= day < turn.ends_at)
-    matches = filter_matches(remaining, "" if day else typed, suits, lambda turn: turn.short)
-    matches.sort(key=lambda turn: turn.holder(number) is None)
-    return [Suggestion(turn.short, views.suggested(turn)) for turn in matches[:SUGGESTED]]
+    matches = filter_matches(remaining, "" if day else text, is_suitable, lambda turn: turn.short_id)
+    matches.sort(key=lambda turn: turn.find_holder(number) is None)
+    return [Suggestion(turn.short_id, views.format_suggestion(turn)) for turn in matches[:MAX_SUGGESTIONS]]
 
 
-def _day(ctx: CommandContext[UnitOfWork], typed: str) -> datetime | None:
+def _parse_day(ctx: CommandContext[UnitOfWork], text: str) -> datetime | None:
     """Parse the input as a date, or return None. A range such as "next week" means its first day."""
-    if not is_date(typed):
+    if not is_date(text):
         return None
     with suppress(ConversionError):
-        return parse_datetime_argument(typed, ctx.locale, ctx.now, DayBoundary.START)
+        return parse_datetime_argument(text, ctx.locale, ctx.now, DayBoundary.START)
     return None
 
 
-def member_of(ctx: CommandContext[UnitOfWork], rota_id: int, number: int) -> PoolMember:
+def get_pool_member(ctx: CommandContext[UnitOfWork], rotation_id: int, number: int) -> PoolMember:
     """Return the member with this participant number as a candidate for turns.
 
     Raises:
         CommandError: They cannot vote, or lack a stakeholder group in a group that has them.
     """
-    member = pools.member(ctx.tx, rotations.get_by_id(ctx.tx, rota_id), ctx.now, number)
+    member = pools.find_pool_member(ctx.tx, rotations.get_by_id(ctx.tx, rotation_id), ctx.now, number)
     if member is not None:
         return member
     if groups.list_open_stakeholders(ctx.tx, ctx.group.id):
@@ -157,29 +163,31 @@ def member_of(ctx: CommandContext[UnitOfWork], rota_id: int, number: int) -> Poo
     raise CommandError(Text("Only members who can vote take turns."))
 
 
-def find_member(ctx: CommandContext[UnitOfWork], turn: Turn, who: PersonRef) -> PoolMember:
+def get_available_member(ctx: CommandContext[UnitOfWork], turn: Turn, person: PersonRef) -> PoolMember:
     """Return the member who was named to take a turn, checking that they are available.
 
     Raises:
         CommandError: They are not a member, cannot take turns, already hold this turn, or are away when it starts.
     """
-    membership = memberships.find_member(ctx.tx, who.seat_id) if who.seat_id is not None else None
+    membership = (
+        memberships.find_member(ctx.tx, person.membership_id) if person.membership_id is not None else None
+    )
     if membership is None:
-        raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=ctx.group.name))
-    member = member_of(ctx, turn.rota_id, membership.number)
-    if turn.holder(member.number):
+        raise not_found(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
+    member = get_pool_member(ctx, turn.rotation_id, membership.number)
+    if turn.find_holder(member.number):
         raise CommandError(Text("{name} has this turn already.", name=member.name))
-    if until := member.away_until(max(turn.starts_at, ctx.now)):
+    if until := member.find_absence_end(max(turn.starts_at, ctx.now)):
         raise CommandError(Text("{name} is away until {day}.", name=member.name, day=ShortDay(until)))
     return member
 
 
-def is_next(ctx: CommandContext[UnitOfWork], turn: Turn) -> bool:
+def is_callers_next_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> bool:
     """Return whether this is the caller's next turn, which is the one to swap if they name none."""
-    candidates = turns.ending_after(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else ()
+    candidates = turns.list_ending_after(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else ()
     own_ids = (
         candidate.id
         for candidate in candidates
-        if candidate.is_ahead and candidate.holder(ctx.membership.number)
+        if candidate.is_upcoming and candidate.find_holder(ctx.membership.number)
     )
     return next(own_ids, 0) == turn.id

@@ -6,47 +6,47 @@ from bot.errors import CommandError
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.i18n import Text
-from commands.rotation.rules.confirmation import question
+from commands.rotation.rules.confirmation import find_turn_question
 from storage.rotation.rotations import Rotation
 from storage.rotation.turns import Turn, TurnStatus
 from storage.session import UnitOfWork
 
 
-def must_run(ctx: CommandContext[UnitOfWork], rota: Rotation) -> None:
+def require_active(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> None:
     """Check that the rotation has not ended."""
-    if rota.ended:
+    if rotation.ended:
         raise CommandError(Text("This rotation has ended."))
 
 
-def may_override(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def require_can_override(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the turn is upcoming or still running, so that its holders can be replaced."""
-    if not (turn.is_ahead or turn.state == TurnStatus.RUNNING) or ctx.now >= turn.ends_at:
+    if not (turn.is_upcoming or turn.state == TurnStatus.RUNNING) or ctx.now >= turn.ends_at:
         raise CommandError(Text("Too late: this turn is over, or was cancelled."))
 
 
-def may_answer(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def require_can_answer(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the caller can currently accept or decline the turn."""
-    if question(turn, ctx.membership.number, ctx.now) is None:
+    if find_turn_question(turn, ctx.membership.number, ctx.now) is None:
         _require_upcoming(ctx, turn)
         if ctx.is_undo:
             raise undo_expired_error(Text("Somebody else has answered."))
         raise CommandError(Text("Nobody waits for your answer about this turn."))
 
 
-def may_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def require_can_swap(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the turn is the caller's own and has not started."""
     _require_upcoming(ctx, turn)
-    if turn.holder(ctx.membership.number) is None:
+    if turn.find_holder(ctx.membership.number) is None:
         raise CommandError(Text("This is not your turn."))
 
 
-def may_be_given_for(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def require_can_swap_for(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Check that the turn is another member's and has not started, so that it can be had in exchange."""
     _require_upcoming(ctx, turn)
-    if turn.holder(ctx.membership.number) or not turn.holders:
+    if turn.find_holder(ctx.membership.number) or not turn.holders:
         raise CommandError(Text("This is your own turn, or nobody's."))
 
 
 def _require_upcoming(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
-    if not turn.is_ahead or ctx.now >= turn.starts_at:
+    if not turn.is_upcoming or ctx.now >= turn.starts_at:
         raise CommandError(Text("Too late: this turn has begun, or was cancelled."))

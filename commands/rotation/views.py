@@ -21,7 +21,7 @@ from bot.blocks import (
     make_button,
 )
 from bot.dates.recurrence import Recurrence
-from bot.framework.buttons import EDIT, YES, make_command_menu, make_inverse_buttons
+from bot.framework.buttons import CONTINUE_PATH, EDIT_PATH, make_command_menu, make_inverse_buttons
 from bot.framework.inbox import InboxItem
 from bot.framework.undo import render_ended
 from bot.i18n import (
@@ -35,16 +35,16 @@ from bot.i18n import (
     Text,
     TextArg,
     join_and,
-    verbatim,
+    verbatim_text,
 )
 from bot.rendering.phrases import join_lines
-from commands.rotation.rules.confirmation import DAY, last_day
+from commands.rotation.rules.confirmation import DAY, get_last_day
 from commands.rotation.rules.role_input import FACILITATOR
 from storage.rotation.pools import PoolMember
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import Assignee, AssigneeStatus, Turn, TurnStatus
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 
-NEXT: Final = 4
+SHOWN_TURNS: Final = 4
 """The number of turns that the overview of a rotation names."""
 PreviewTurn = tuple[datetime, tuple[str, ...]]
 """The start of a turn in a preview, and the names of its holders."""
@@ -54,25 +54,25 @@ _NOBODY = Text("nobody yet")
 # Phrases
 
 
-def _names(holders: Sequence[Assignee]) -> LazyText:
+def _format_names(holders: Sequence[TurnAssignee]) -> LazyText:
     if not holders:
         return Text("nobody")
     return Text("{names}", names=join_and(*(holder.name or Text("somebody") for holder in holders)))
 
 
-def _then(first: Turn, rest: Sequence[Turn]) -> TextArg | None:
+def _format_successors(first: Turn, rest: Sequence[Turn]) -> TextArg | None:
     """Format the holders of the turns after the first, without repetitions."""
-    names = dict.fromkeys(_names(turn.holders) for turn in rest)
-    names.pop(_names(first.holders), None)
+    names = dict.fromkeys(_format_names(turn.holders) for turn in rest)
+    names.pop(_format_names(first.holders), None)
     return join_and(*names) if names else None
 
 
-def role_label(role: str) -> LazyText:
+def format_role_label(role: str) -> LazyText:
     """Format a role's name as a label. Only "facilitator" is translated."""
-    return Text("Facilitator") if role == FACILITATOR else verbatim(role.capitalize())
+    return Text("Facilitator") if role == FACILITATOR else verbatim_text(role.capitalize())
 
 
-def yours(turn: Turn) -> LazyText:
+def format_own_turn(turn: Turn) -> LazyText:
     """Format the sentence that tells the viewer on which day their turn starts."""
     day = ShortDay(turn.starts_at)
     if turn.role == FACILITATOR:
@@ -80,10 +80,10 @@ def yours(turn: Turn) -> LazyText:
     return Text("Your role from {day}: {role}.", role=turn.role, day=day)
 
 
-def _can_you(turn: Turn) -> LazyText:
+def _format_request(turn: Turn) -> LazyText:
     """Format the question whether the viewer can take the turn, or the rest of a running one."""
     if turn.state == TurnStatus.RUNNING:
-        day = ShortDay(last_day(turn))
+        day = ShortDay(get_last_day(turn))
         if turn.role == FACILITATOR:
             return Text("Can you facilitate until {day}?", day=day)
         return Text("Can you take this role until {day}: {role}?", role=turn.role, day=day)
@@ -93,57 +93,62 @@ def _can_you(turn: Turn) -> LazyText:
     return Text("Can you take this role from {day}: {role}?", role=turn.role, day=day)
 
 
-def until(turn: Turn) -> LazyText:
+def format_holders_until(turn: Turn) -> LazyText:
     """Format a turn's holders and its last day, without the role."""
-    return Text("{who}, until {day}.", who=_names(turn.holders), day=ShortDay(last_day(turn)))
+    return Text("{who}, until {day}.", who=_format_names(turn.holders), day=ShortDay(get_last_day(turn)))
 
 
-def serves(turn: Turn) -> LazyText:
+def format_running_turn(turn: Turn) -> LazyText:
     """Format a turn's role, last day and holders as a sentence."""
-    role, day = role_label(turn.role), ShortDay(last_day(turn))
-    return Text("{role} until {day}: {who}.", role=role, day=day, who=_names(turn.holders))
+    role, day = format_role_label(turn.role), ShortDay(get_last_day(turn))
+    return Text("{role} until {day}: {who}.", role=role, day=day, who=_format_names(turn.holders))
 
 
-def begins(turn: Turn) -> LazyText:
+def format_upcoming_turn(turn: Turn) -> LazyText:
     """Format a turn's role, first day and holders as a sentence."""
-    role, day = role_label(turn.role), ShortDay(turn.starts_at)
-    return Text("{role} from {day}: {who}.", role=role, day=day, who=_names(turn.holders))
+    role, day = format_role_label(turn.role), ShortDay(turn.starts_at)
+    return Text("{role} from {day}: {who}.", role=role, day=day, who=_format_names(turn.holders))
 
 
-def suggested(turn: Turn) -> LazyText:
+def format_suggestion(turn: Turn) -> LazyText:
     """Format a turn's short id, holders and first day for autocomplete."""
     return Text(
-        "{turn} {who}, {day}", turn=turn.short, who=_names(turn.holders), day=ShortDay(turn.starts_at)
+        "{turn} {who}, {day}",
+        turn=turn.short_id,
+        who=_format_names(turn.holders),
+        day=ShortDay(turn.starts_at),
     )
 
 
-def in_calendar(turn: Turn) -> LazyText:
+def format_calendar_title(turn: Turn) -> LazyText:
     """Format a turn's group, role and holders as the title of a calendar event."""
-    role, names = role_label(turn.role), _names(turn.holders)
-    return Text("{group}: {need}", group=turn.group, need=Text("{role}: {who}", role=role, who=names))
+    role, names = format_role_label(turn.role), _format_names(turn.holders)
+    return Text("{group}: {need}", group=turn.group_name, need=Text("{role}: {who}", role=role, who=names))
 
 
 # Buttons
 
 
-def _button(turn: Turn, label: Text, path: str) -> Button:
+def _make_turn_button(turn: Turn, label: Text, path: str) -> Button:
     return make_button(label, path, turn.group_id, turn=turn.key)
 
 
-def _answers(turn: Turn, no: Text) -> tuple[Button, Button]:
-    return _button(turn, Text("Yes, I can"), "rota confirm"), _button(turn, no, "rota decline")
+def _make_answer_buttons(turn: Turn, decline_label: Text) -> tuple[Button, Button]:
+    return _make_turn_button(turn, Text("Yes, I can"), "rota confirm"), _make_turn_button(
+        turn, decline_label, "rota decline"
+    )
 
 
-def _why(group_id: int, label: Text, key: str) -> Button:
+def _make_explain_button(group_id: int, label: Text, key: str) -> Button:
     return make_button(label, "rota show", group_id, rota=key)
 
 
-def ends(group_id: int, key: str) -> Button:
+def make_end_button(group_id: int, key: str) -> Button:
     """Build the button that ends the rotation with this key."""
     return make_button(Text("End rotation"), "rota end", group_id, rota=key)
 
 
-def set_up(group_id: int) -> Button:
+def make_create_button(group_id: int) -> Button:
     """Build the button that opens the form for a new rotation."""
     return make_button(Text("Set up rotation"), "rota create", group_id)
 
@@ -151,27 +156,40 @@ def set_up(group_id: int) -> Button:
 # Inbox items
 
 
-def _need(turn: Turn, text: LazyText, *buttons: Button) -> InboxItem:
-    return InboxItem(text, buttons, due=turn.starts_at, expires=turn.ends_at, names=True, page=turn.short)
-
-
-def need_answer(turn: Turn) -> InboxItem:
-    """Build the inbox item that asks a holder to confirm their turn."""
-    return _need(turn, Text("{text}", text=Bold(_can_you(turn))), *_answers(turn, Text("No, ask the next")))
-
-
-def need_backup(turn: Turn, silent: Sequence[Assignee]) -> InboxItem:
-    """Build the inbox item that asks the backup to replace holders who have not answered or are away."""
-    names = _names(silent)
-    reason: LazyText = Text("{who} has not answered.", who=names)
-    if turn.state == TurnStatus.RUNNING:
-        reason = Plural("{who} is away.", "{who} are away.", n=len(silent), who=names)
-    return _need(
-        turn, Text("{why} {asks}", why=Bold(reason), asks=_can_you(turn)), *_answers(turn, Text("No"))
+def _make_inbox_item(turn: Turn, text: LazyText, *buttons: Button) -> InboxItem:
+    return InboxItem(
+        text,
+        buttons,
+        due_at=turn.starts_at,
+        expires_at=turn.ends_at,
+        mention_if_unreachable=True,
+        page=turn.short_id,
     )
 
 
-def need_somebody(turn: Turn) -> InboxItem:
+def make_confirmation_request(turn: Turn) -> InboxItem:
+    """Build the inbox item that asks a holder to confirm their turn."""
+    return _make_inbox_item(
+        turn,
+        Text("{text}", text=Bold(_format_request(turn))),
+        *_make_answer_buttons(turn, Text("No, ask the next")),
+    )
+
+
+def make_backup_request(turn: Turn, replaceable: Sequence[TurnAssignee]) -> InboxItem:
+    """Build the inbox item that asks the backup to replace holders who have not answered or are away."""
+    names = _format_names(replaceable)
+    reason: LazyText = Text("{who} has not answered.", who=names)
+    if turn.state == TurnStatus.RUNNING:
+        reason = Plural("{who} is away.", "{who} are away.", n=len(replaceable), who=names)
+    return _make_inbox_item(
+        turn,
+        Text("{why} {asks}", why=Bold(reason), asks=_format_request(turn)),
+        *_make_answer_buttons(turn, Text("No")),
+    )
+
+
+def make_vacancy_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that asks a coordinator to choose a holder for a turn."""
     text = Text("Nobody can facilitate from {day}.", day=ShortDay(turn.starts_at))
     if turn.role != FACILITATOR:
@@ -182,67 +200,73 @@ def need_somebody(turn: Turn) -> InboxItem:
         text = Text("Nobody facilitates now.")
         if turn.role != FACILITATOR:
             text = Text("Nobody has this role now: {role}.", role=turn.role)
-    choose = _button(turn, Text("Choose somebody"), "rota override")
-    return _need(turn, Text("{text}", text=Bold(text)), choose)
+    choose = _make_turn_button(turn, Text("Choose somebody"), "rota override")
+    return _make_inbox_item(turn, Text("{text}", text=Bold(text)), choose)
 
 
-def need_begun(turn: Turn) -> InboxItem:
+def make_turn_started_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that tells a holder that their turn has started."""
-    day = ShortDay(last_day(turn))
+    day = ShortDay(get_last_day(turn))
     if turn.role != FACILITATOR:
-        explain = _why(turn.group_id, Text("Why is it me?"), turn.key)
-        return _need(turn, Text("Your role until {day}: {role}.", day=day, role=Bold(turn.role)), explain)
+        explain = _make_explain_button(turn.group_id, Text("Why is it me?"), turn.key)
+        return _make_inbox_item(
+            turn, Text("Your role until {day}: {role}.", day=day, role=Bold(turn.role)), explain
+        )
     headline = Bold(Text("You facilitate now, until {day}.", day=day))
     new_poll = make_button(Text("New poll"), "poll open", turn.group_id)
-    return _need(
+    return _make_inbox_item(
         turn, Text("{now} You can post polls.", now=headline), new_poll, Button(Text("What to do"), "help")
     )
 
 
-def need_ready(turn: Turn) -> InboxItem:
+def make_turn_reminder(turn: Turn) -> InboxItem:
     """Build the inbox item that reminds a holder of a confirmed turn, the day before or after a swap."""
-    day, end = ShortDay(turn.starts_at), ShortDay(last_day(turn))
+    day, end = ShortDay(turn.starts_at), ShortDay(get_last_day(turn))
     text = Text("You facilitate from {day} to {until}.", day=day, until=end)
     if turn.role != FACILITATOR:
         text = Text("Your role from {day} to {until}: {role}.", day=day, until=end, role=turn.role)
-    return _need(turn, Text("{text}", text=Bold(text)), _button(turn, Text("Swap"), "rota swap"))
+    return _make_inbox_item(
+        turn, Text("{text}", text=Bold(text)), _make_turn_button(turn, Text("Swap"), "rota swap")
+    )
 
 
-def need_nothing(turn: Turn) -> InboxItem:
+def make_replaced_notice(turn: Turn) -> InboxItem:
     """Build the inbox item that tells a former holder who has their turn now."""
-    text = Text("{turn} It is not your turn.", turn=Bold(begins(turn)))
-    return _need(turn, text, _why(turn.group_id, Text("Why?"), turn.key))
+    text = Text("{turn} It is not your turn.", turn=Bold(format_upcoming_turn(turn)))
+    return _make_inbox_item(turn, text, _make_explain_button(turn.group_id, Text("Why?"), turn.key))
 
 
-def need_swap(turn: Turn, other: Turn | None) -> InboxItem:
+def make_swap_request(turn: Turn, other: Turn | None) -> InboxItem:
     """Build the inbox item that asks a member to take `turn`, in exchange for `other` if given."""
-    requester = turn.place(turn.swap_by)
+    requester = turn.find_assignment(turn.swap_by)
     name = requester.name if requester else ""
     headline = Bold(Text("{who} wants to swap.", who=name))
-    text = Text("{why} {asks}", why=headline, asks=_can_you(turn))
+    text = Text("{why} {asks}", why=headline, asks=_format_request(turn))
     if other is not None:
-        text = Text("{wants} {turns}", wants=headline, turns=_both(turn, other, name))
-    return _need(turn, text, *_answers(turn, Text("No")))
+        text = Text("{wants} {turns}", wants=headline, turns=_format_exchange(turn, other, name))
+    return _make_inbox_item(turn, text, *_make_answer_buttons(turn, Text("No")))
 
 
-def _both(turn: Turn, other: Turn, who: str) -> LazyText:
+def _format_exchange(turn: Turn, other: Turn, name: str) -> LazyText:
     """Format who would have which turn after a swap."""
     day, other_day = ShortDay(turn.starts_at), ShortDay(other.starts_at)
-    return Text("Your turn: from {day}. For {who}: from {other}.", day=day, who=who, other=other_day)
+    return Text("Your turn: from {day}. For {who}: from {other}.", day=day, who=name, other=other_day)
 
 
 # Confirmations
 
 
-def confirmed(turn: Turn, at: datetime) -> tuple[Block, ...]:
+def render_confirmed(turn: Turn, now: datetime) -> tuple[Block, ...]:
     """Render the reply to a confirmation, promising a reminder if the turn is more than a day away."""
-    is_soon = turn.starts_at - at <= DAY
+    is_soon = turn.starts_at - now <= DAY
     text = Text("Thank you.") if is_soon else Text("Thank you. You get a reminder the day before.")
-    swap = _button(turn, Text("Swap"), "rota swap")
-    return Paragraph(text), ButtonRow((swap, _why(turn.group_id, Text("Why is it me?"), turn.key)))
+    swap = _make_turn_button(turn, Text("Swap"), "rota swap")
+    return Paragraph(text), ButtonRow(
+        (swap, _make_explain_button(turn.group_id, Text("Why is it me?"), turn.key))
+    )
 
 
-def taken_over(turn: Turn, *, own: bool) -> LazyText | None:
+def format_takeover(turn: Turn, *, is_own: bool) -> LazyText | None:
     """Format who takes over from an unavailable holder, or return None if an upcoming turn has no holder.
 
     Args:
@@ -250,68 +274,81 @@ def taken_over(turn: Turn, *, own: bool) -> LazyText | None:
         is_own: Whether the viewer is the holder who became unavailable.
     """
     if turn.state == TurnStatus.RUNNING:
-        return Text("{who} is asked to take over.", who=turn.backup) if turn.backup else _is_asked("")
+        return (
+            Text("{who} is asked to take over.", who=turn.backup_name)
+            if turn.backup_name
+            else _format_who_is_asked("")
+        )
     if not turn.holders:
         return None
-    names = _names(turn.holders)
-    return Text("{who} takes your turn.", who=names) if own else Text("{who} takes the turn.", who=names)
+    names = _format_names(turn.holders)
+    return Text("{who} takes your turn.", who=names) if is_own else Text("{who} takes the turn.", who=names)
 
 
-def _is_asked(name: str) -> LazyText:
+def _format_who_is_asked(name: str) -> LazyText:
     return Text("{who} is asked now.", who=name) if name else Text("A coordinator is asked now.")
 
 
-def took_over(turn: Turn) -> tuple[Block, ...]:
+def render_took_over(turn: Turn) -> tuple[Block, ...]:
     """Render the reply to a member who has taken over a running turn."""
-    notice = need_begun(turn)
+    notice = make_turn_started_notice(turn)
     return Paragraph(notice.text), ButtonRow(notice.buttons)
 
 
-def declined(turn: Turn, reason: str) -> tuple[Block, ...]:
+def render_declined(turn: Turn, reason: str) -> tuple[Block, ...]:
     """Render the reply to a holder who has declined, saying who is asked next and offering Undo."""
     name = turn.holders[-1].name if turn.holders else ""
-    text = Text("No problem. {asked}", asked=_is_asked(name))
-    description = Text("{role} from {day}.", role=role_label(turn.role), day=ShortDay(turn.starts_at))
+    text = Text("No problem. {asked}", asked=_format_who_is_asked(name))
+    description = Text("{role} from {day}.", role=format_role_label(turn.role), day=ShortDay(turn.starts_at))
     undo = make_inverse_buttons("rota confirm", ("group", str(turn.group_id)), ("turn", turn.key))
     return Paragraph(text), *render_ended(Text("Not you:"), description, reason, undo)
 
 
-def stays(turn: Turn) -> LazyText:
+def format_request_declined(turn: Turn) -> LazyText:
     """Format the reply to a declined swap or backup request: who keeps the turn, or who is asked next."""
     if turn.state == TurnStatus.RUNNING:
-        return Text("No problem. {asked}", asked=_is_asked(turn.backup))
-    return Text("No problem. {who} keeps the turn.", who=_names(turn.holders))
+        return Text("No problem. {asked}", asked=_format_who_is_asked(turn.backup_name))
+    return Text("No problem. {who} keeps the turn.", who=_format_names(turn.holders))
 
 
-def swapped(turn: Turn, other: Turn | None, asker: str) -> LazyText:
+def format_swapped(turn: Turn, other: Turn | None, requester_name: str) -> LazyText:
     """Format the confirmation of a swap in which the viewer has taken `turn` and given up `other`."""
-    turns = yours(turn) if other is None else _both(turn, other, asker)
+    turns = format_own_turn(turn) if other is None else _format_exchange(turn, other, requester_name)
     return Text("{done} {turns}", done=Bold(Text("Swapped:")), turns=turns)
 
 
-def overridden(turn: Turn, name: str) -> LazyText:
+def format_overridden(turn: Turn, name: str) -> LazyText:
     """Format the confirmation of an override. An empty `name` means that the turn is skipped."""
     changed, day = Bold(Text("Changed:")), ShortDay(turn.starts_at)
     if name:
-        role = role_label(turn.role)
+        role = format_role_label(turn.role)
         return Text("{changed} {role} from {day}: {who}.", changed=changed, role=role, day=day, who=name)
     return Text(
-        "{changed} no turn from {day} to {until}.", changed=changed, day=day, until=ShortDay(last_day(turn))
+        "{changed} no turn from {day} to {until}.",
+        changed=changed,
+        day=day,
+        until=ShortDay(get_last_day(turn)),
     )
 
 
-def takes_part(name: str, *, back: bool) -> LazyText:
+def format_participation(name: str, *, is_returning: bool) -> LazyText:
     """Format the sentence that a member takes turns (if `is_returning`) or takes none."""
-    return Text("{name} takes turns.", name=name) if back else Text("{name} takes no turns.", name=name)
+    return (
+        Text("{name} takes turns.", name=name) if is_returning else Text("{name} takes no turns.", name=name)
+    )
 
 
-def left(rota: Rotation, other: PoolMember | None, *, back: bool) -> tuple[Block, ...]:
+def render_opt_out(rotation: Rotation, other: PoolMember | None, *, is_returning: bool) -> tuple[Block, ...]:
     """Render the confirmation of an opt-out or a return, for the viewer or for the member `other`."""
-    text = Text("You take part again.") if back else Text("You no longer take turns.")
-    values = ("group", str(rota.group_id)), ("rota", rota.key), ("back", "no" if back else "yes")
+    text = Text("You take part again.") if is_returning else Text("You no longer take turns.")
+    values = (
+        ("group", str(rotation.group_id)),
+        ("rota", rotation.key),
+        ("back", "no" if is_returning else "yes"),
+    )
     if other is not None:
         member_value = ("who", f"#{other.number}")
-        return Paragraph(takes_part(other.name, back=back)), ButtonRow(
+        return Paragraph(format_participation(other.name, is_returning=is_returning)), ButtonRow(
             make_inverse_buttons("rota leave", *values, member_value)
         )
     return Paragraph(text), ButtonRow(make_inverse_buttons("rota leave", *values))
@@ -320,12 +357,12 @@ def left(rota: Rotation, other: PoolMember | None, *, back: bool) -> tuple[Block
 # Rotations
 
 
-def preview(role: str, turns: Sequence[PreviewTurn], draft: str) -> tuple[Block, ...]:
+def render_preview(role: str, turns: Sequence[PreviewTurn], draft: str) -> tuple[Block, ...]:
     """Render the first turns of a rotation that is not saved yet, with buttons to start or change it."""
     key = ("draft", draft)
-    start = Button(Text("Start rotation"), YES, (key,), ButtonStyle.PRIMARY)
+    start = Button(Text("Start rotation"), CONTINUE_PATH, (key,), ButtonStyle.PRIMARY)
     return (
-        Heading(_title(role)),
+        Heading(_format_title(role)),
         FieldList(
             tuple(
                 (
@@ -335,47 +372,47 @@ def preview(role: str, turns: Sequence[PreviewTurn], draft: str) -> tuple[Block,
                 for starts_at, names in turns
             )
         ),
-        ButtonRow((start, Button(Text("Change"), EDIT, (key,)))),
+        ButtonRow((start, Button(Text("Change"), EDIT_PATH, (key,)))),
     )
 
 
-def _title(role: str) -> LazyText:
-    return Text("Who facilitates") if role == FACILITATOR else role_label(role)
+def _format_title(role: str) -> LazyText:
+    return Text("Who facilitates") if role == FACILITATOR else format_role_label(role)
 
 
-def started(rota: Rotation, turns: Sequence[Turn], *, speaks: bool) -> tuple[Block, ...]:
+def render_started(rotation: Rotation, turns: Sequence[Turn], *, has_stakeholders: bool) -> tuple[Block, ...]:
     """Render the confirmation of a new rotation, naming its first holders.
 
     If nobody can serve yet and `has_stakeholders` is true, it explains that members must first choose a
     stakeholder group.
     """
     label, (first, *rest) = Bold(Text("Started:")), turns
-    text = Text("{started} {turn}", started=label, turn=begins(first))
-    if successors := _then(first, rest):
+    text = Text("{started} {turn}", started=label, turn=format_upcoming_turn(first))
+    if successors := _format_successors(first, rest):
         text = Text("{text} Then: {then}.", text=text, then=successors)
     if not first.holders:
         text = Text("{started} nobody can take a turn yet.", started=label)
-        if speaks:
+        if has_stakeholders:
             text = Text("{started} Members choose a stakeholder group first.", started=text)
     return Paragraph(text), ButtonRow(
-        make_inverse_buttons("rota end", ("group", str(rota.group_id)), ("rota", rota.key))
+        make_inverse_buttons("rota end", ("group", str(rotation.group_id)), ("rota", rotation.key))
     )
 
 
-def no_rotation(group_id: int, *, coordinates: bool) -> tuple[Block, ...]:
+def render_no_rotation(group_id: int, *, is_coordinator: bool) -> tuple[Block, ...]:
     """Render the notice that the group has no rotation, with a set-up button for coordinators."""
     notice = Paragraph(Text("There is no rotation yet."))
-    return (notice, ButtonRow((set_up(group_id),))) if coordinates else (notice,)
+    return (notice, ButtonRow((make_create_button(group_id),))) if is_coordinator else (notice,)
 
 
-def rotation(
-    rota: Rotation,
+def render_rotation(
+    rotation: Rotation,
     turns: Sequence[Turn],
-    out: bool | None,
-    own: Turn | None,
+    is_opted_out: bool | None,
+    own_turn: Turn | None,
     *,
     is_asked: bool,
-    coordinates: bool,
+    is_coordinator: bool,
 ) -> tuple[Block, ...]:
     """Render the current and next holders of a rotation, with the viewer's buttons.
 
@@ -387,79 +424,95 @@ def rotation(
         is_asked: Whether the viewer has yet to confirm that turn.
         is_coordinator: Whether to add the menu for managing the rotation.
     """
-    text, group_id, key = Text("This rotation has ended."), rota.group_id, rota.key
+    text, group_id, key = Text("This rotation has ended."), rotation.group_id, rotation.key
     if turns:
         first, *rest = turns
-        names = Bold(_names(first.holders))
+        names = Bold(_format_names(first.holders))
         text = Text("{who} from {day}.", who=names, day=ShortDay(first.starts_at))
         if first.state == TurnStatus.RUNNING:
-            text = Text("{who} until {day}.", who=names, day=ShortDay(last_day(first)))
-        if first.backup:
-            text = Text("{text} Backup: {backup}.", text=text, backup=first.backup)
-        if successors := _then(first, rest):
+            text = Text("{who} until {day}.", who=names, day=ShortDay(get_last_day(first)))
+        if first.backup_name:
+            text = Text("{text} Backup: {backup}.", text=text, backup=first.backup_name)
+        if successors := _format_successors(first, rest):
             text = Text("{text}\nThen: {then}.", text=text, then=successors)
-    buttons = [_why(group_id, Text("Why this order?"), key)]
-    if own is not None and is_asked:
-        buttons.append(_button(own, Text("Yes, I can"), "rota confirm"))
-    if own is not None:
-        buttons.append(_button(own, Text("I cannot on {day}", day=ShortDay(own.starts_at)), "rota decline"))
-        buttons.append(_button(own, Text("Swap"), "rota swap"))
-    if out:
+    buttons = [_make_explain_button(group_id, Text("Why this order?"), key)]
+    if own_turn is not None and is_asked:
+        buttons.append(_make_turn_button(own_turn, Text("Yes, I can"), "rota confirm"))
+    if own_turn is not None:
+        buttons.append(
+            _make_turn_button(
+                own_turn, Text("I cannot on {day}", day=ShortDay(own_turn.starts_at)), "rota decline"
+            )
+        )
+        buttons.append(_make_turn_button(own_turn, Text("Swap"), "rota swap"))
+    if is_opted_out:
         buttons.append(make_button(Text("Take part again"), "rota leave", group_id, rota=key, back="yes"))
-    elif out is not None:
+    elif is_opted_out is not None:
         buttons.append(make_button(Text("Leave me out"), "rota leave", group_id, rota=key))
-    blocks = Heading(_title(rota.role)), Paragraph(text), ButtonRow(tuple(buttons))
-    if not coordinates or not turns:
+    blocks = Heading(_format_title(rotation.role)), Paragraph(text), ButtonRow(tuple(buttons))
+    if not is_coordinator or not turns:
         return blocks
-    choose = _button(turns[0], Text("Choose somebody"), "rota override")
+    choose = _make_turn_button(turns[0], Text("Choose somebody"), "rota override")
     draw = make_button(Text("Draw the order"), "rota draw", group_id, rota=key)
-    return *blocks, make_command_menu(Text("Manage this rotation"), (choose, draw, ends(group_id, key)))
+    return *blocks, make_command_menu(
+        Text("Manage this rotation"), (choose, draw, make_end_button(group_id, key))
+    )
 
 
-def now_and_next(turns: Sequence[Turn], order: MessageRef) -> Iterable[Block]:
+def render_overview(turns: Sequence[Turn], order_page: MessageRef) -> Iterable[Block]:
     """Render running and upcoming turns for the group's web page, with a link to the full order."""
     if not turns:
         return
     rows: list[tuple[LazyText, LazyText]] = []
-    next_by_rotation = {turn.rota_key: turn for turn in reversed(turns) if turn.state != TurnStatus.RUNNING}
+    next_by_rotation = {
+        turn.rotation_key: turn for turn in reversed(turns) if turn.state != TurnStatus.RUNNING
+    }
     for turn in turns:
         day = Text("from {day}", day=ShortDay(turn.starts_at))
-        label = Text("Next", context="turn") if next_by_rotation.get(turn.rota_key) is turn else Text("Then")
+        label = (
+            Text("Next", context="turn") if next_by_rotation.get(turn.rotation_key) is turn else Text("Then")
+        )
         if turn.state == TurnStatus.RUNNING:
-            day, label = Text("until {day}", day=ShortDay(last_day(turn))), Text("Now")
+            day, label = Text("until {day}", day=ShortDay(get_last_day(turn))), Text("Now")
         if turn.role == FACILITATOR and turn.state == TurnStatus.RUNNING:
             label = Text("Facilitates now")
         else:
-            label = Text("{role}: {when}", role=role_label(turn.role), when=label)
-        rows.append((label, Text("{who}, {day}", who=_listed(turn), day=day)))
-    rows.append((Text("Turns"), Text("{link}", link=Link(Text("How turns are shared"), order))))
+            label = Text("{role}: {when}", role=format_role_label(turn.role), when=label)
+        rows.append((label, Text("{who}, {day}", who=_format_holder_details(turn), day=day)))
+    rows.append((Text("Turns"), Text("{link}", link=Link(Text("How turns are shared"), order_page))))
     yield FieldList(tuple(rows))
 
 
-def turn_entry(turn: Turn) -> ListItem:
+def make_turn_list_item(turn: Turn) -> ListItem:
     """Build the entry that summarises a turn on a web page."""
-    day = Text("until {day}", day=ShortDay(last_day(turn)))
-    if turn.is_ahead:
+    day = Text("until {day}", day=ShortDay(get_last_day(turn)))
+    if turn.is_upcoming:
         day = Text("from {day}", day=ShortDay(turn.starts_at))
-    text = Text("{who}, {day}", who=_listed(turn), day=day)
-    return ListItem(turn.short, _title(turn.role), text, turn.starts_at, kind=Text("Turn"))
+    text = Text("{who}, {day}", who=_format_holder_details(turn), day=day)
+    return ListItem(turn.short_id, _format_title(turn.role), text, turn.starts_at, type_label=Text("Turn"))
 
 
-def rota_entry(rota: Rotation) -> ListItem:
+def make_rotation_list_item(rotation: Rotation) -> ListItem:
     """Build the entry that summarises a rotation on a web page."""
-    return ListItem(rota.short, _title(rota.role), _rhythm(rota), rota.created_at, kind=Text("Rotation"))
+    return ListItem(
+        rotation.short_id,
+        _format_title(rotation.role),
+        _format_recurrence(rotation),
+        rotation.created_at,
+        type_label=Text("Rotation"),
+    )
 
 
-def _rhythm(rota: Rotation) -> LazyText:
-    return Text("A turn begins {rhythm}.", rhythm=Recurrence(rota.rule).words())
+def _format_recurrence(rotation: Rotation) -> LazyText:
+    return Text("A turn begins {rhythm}.", rhythm=Recurrence(rotation.rule).describe())
 
 
-def order(
-    rota: Rotation,
-    ahead: Sequence[Turn],
-    had: Sequence[tuple[str, int]],
-    came_to: LazyText | None,
-    own: Turn | None,
+def render_order(
+    rotation: Rotation,
+    upcoming: Sequence[Turn],
+    served_counts: Sequence[tuple[str, int]],
+    explanation: LazyText | None,
+    own_turn: Turn | None,
     *,
     is_page: bool = False,
 ) -> tuple[Block, ...]:
@@ -474,28 +527,35 @@ def order(
         is_page: Whether this is for a web page.
     """
     blocks: list[Block] = [Heading(Text("Why this order?"))]
-    if came_to is not None:
-        blocks.append(Paragraph(came_to))
-    if had:
+    if explanation is not None:
+        blocks.append(Paragraph(explanation))
+    if served_counts:
         rule = Text(
             "Next is the stakeholder group with the fewest turns, and in it the person with the fewest."
             " No group has two turns in a row while another can."
         )
-        counts = tuple((Text("{name}", name=StakeholderName(name)), (count,)) for name, count in had)
+        counts = tuple(
+            (Text("{name}", name=StakeholderName(name)), (count,)) for name, count in served_counts
+        )
         blocks += [Paragraph(rule), Breakdown((Text("turns"),), counts)]
     else:
         blocks.append(Paragraph(Text("Next is the person with the fewest turns.")))
-    if ahead:
+    if upcoming:
         blocks += [Heading(Text("Next turns"))] if is_page else []
         blocks.append(
-            FieldList(tuple((Text("{day}", day=ShortDay(turn.starts_at)), _listed(turn)) for turn in ahead))
+            FieldList(
+                tuple(
+                    (Text("{day}", day=ShortDay(turn.starts_at)), _format_holder_details(turn))
+                    for turn in upcoming
+                )
+            )
         )
-    if own is not None:
-        blocks.append(ButtonRow((_button(own, Text("Swap"), "rota swap"),)))
-    return *blocks, Footnote(_rhythm(rota), rota.short)
+    if own_turn is not None:
+        blocks.append(ButtonRow((_make_turn_button(own_turn, Text("Swap"), "rota swap"),)))
+    return *blocks, Footnote(_format_recurrence(rotation), rotation.short_id)
 
 
-def _listed(turn: Turn) -> LazyText:
+def _format_holder_details(turn: Turn) -> LazyText:
     """Format a turn's holders with their stakeholder groups, and whether all have confirmed."""
     if not turn.holders:
         return _NOBODY
@@ -503,7 +563,7 @@ def _listed(turn: Turn) -> LazyText:
         *(
             Text("{name} ({stakeholder})", name=holder.name, stakeholder=StakeholderName(holder.stakeholder))
             if holder.stakeholder
-            else verbatim(holder.name)
+            else verbatim_text(holder.name)
             for holder in turn.holders
         )
     )
@@ -512,12 +572,12 @@ def _listed(turn: Turn) -> LazyText:
     return Text("{who}", who=names)
 
 
-def why_these_holders(turn: Turn, reason: str) -> LazyText:
+def explain_holders(turn: Turn, reason: str) -> LazyText:
     """Explain how a turn's holders were chosen. `reason` is a coordinator's reason for an override, or ""."""
     if not turn.holders:
         nobody = Text("Nobody has this turn.")
         return Text("Nobody has this turn: {reason}", reason=reason) if reason else nobody
-    former_holder, names = turn.former, _names(turn.holders)
+    former_holder, names = turn.former_holder, _format_names(turn.holders)
     former_name = former_holder.name if former_holder else ""
     match former_holder and former_holder.state:
         case AssigneeStatus.OVERRIDDEN:
@@ -525,30 +585,30 @@ def why_these_holders(turn: Turn, reason: str) -> LazyText:
             return Text("A coordinator chose {who}: {reason}", who=names, reason=reason) if reason else chosen
         case AssigneeStatus.SWAPPED:
             return Text("{who} swapped with {former}.", who=names, former=former_name)
-        case AssigneeStatus.TAKEN:
+        case AssigneeStatus.TAKEN_OVER:
             return Text("{former} did not answer, and {who} was the backup.", who=names, former=former_name)
-        case AssigneeStatus.DECLINED | AssigneeStatus.GONE:
+        case AssigneeStatus.DECLINED | AssigneeStatus.UNAVAILABLE:
             return Text("{former} cannot, and {who} was next.", who=names, former=former_name)
         case _:
             return Text("{who} was next in the order.", who=names)
 
 
-def draw_limit(most: int, together: Sequence[Sequence[str]]) -> Paragraph:
+def render_affiliation_limit(limit: int, affiliations: Sequence[Sequence[str]]) -> Paragraph:
     """Render a draw's affiliation limit, with the names from each organisation that exceeds it."""
     rule = Plural(
         "One organisation has {n} place at most. Who is one too many comes after all others.",
         "One organisation has {n} places at most. Who is one too many comes after all others.",
-        n=most,
+        n=limit,
     )
     return Paragraph(
         join_lines(
-            rule, *(Text("Of one organisation: {names}.", names=join_and(*names)) for names in together)
+            rule, *(Text("Of one organisation: {names}.", names=join_and(*names)) for names in affiliations)
         )
     )
 
 
-def draw(
-    rota: str, pool: Sequence[str], sources: Sequence[str], values: Sequence[str], order: Sequence[str]
+def render_draw(
+    short_id: str, pool: Sequence[str], sources: Sequence[str], values: Sequence[str], order: Sequence[str]
 ) -> tuple[Block, ...]:
     """Render a draw with everything that is needed to verify it.
 
@@ -560,7 +620,7 @@ def draw(
         (Text("Public sources"), Text("{sources}", sources=join_and(*sources))),
     ]
     if not values:
-        example = Code(f'/rota draw {rota} "{" | ".join(["…"] * len(sources))}"')
+        example = Code(f'/rota draw {short_id} "{" | ".join(["…"] * len(sources))}"')
         instructions = Text("When the numbers are out, a coordinator types {draw}.", draw=example)
         return Heading(Text("The order will be drawn")), FieldList(tuple(rows)), Paragraph(instructions)
     source_options = " ".join(f'--source "{value}"' for value in values)

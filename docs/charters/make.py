@@ -13,41 +13,43 @@ from bot.i18n import LazyText
 from bot.models.charters import Charter
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.governance.charters.lookup import presets
+from commands.governance.charters.lookup import load_presets
 from commands.governance.charters.views import overview
 
-FOLDER = Path(__file__).parent
-_MARKUP, _READER = PlainMarkup(), UserLocale()
+CHARTERS_DIR = Path(__file__).parent
+_MARKUP, _LOCALE = PlainMarkup(), UserLocale()
 
 
-def page(charter: Charter) -> str:
+def render_charter_page(charter: Charter) -> str:
     """Render a charter's documentation page as Markdown."""
     lines = [f"# {charter.title}", "", f"In Convenor: `/group charter preset:{charter.preset}`", ""]
-    for block in overview.all_terms(charter):
-        lines += _block(block)
+    for block in overview.render_full_charter(charter):
+        lines += _render_block(block)
     lines += ["[All charters](../guides/charters.md)", ""]
     return "\n".join(lines)
 
 
-def _block(block: Block) -> Iterator[str]:
+def _render_block(block: Block) -> Iterator[str]:
     match block:
         case Paragraph(text):
-            yield from (_said(text), "")
+            yield from (_format_markdown(text), "")
         case FieldList(rows):
-            yield from (f"- **{_said(label)}**: {_said(value)}" for label, value in rows)
+            yield from (
+                f"- **{_format_markdown(label)}**: {_format_markdown(value)}" for label, value in rows
+            )
             yield ""
         case _:
             raise TypeError(f"a charter has no {type(block).__name__}")
 
 
-def _said(words: LazyText) -> str:
-    return format_text(words, _READER, _MARKUP).replace("<", "\\<")
+def _format_markdown(text: LazyText) -> str:
+    return format_text(text, _LOCALE, _MARKUP).replace("<", "\\<")
 
 
 def main() -> None:
     """Write the page of every charter preset."""
-    for name, charter in presets().items():
-        (FOLDER / f"{name}.md").write_text(page(charter), encoding="utf-8")
+    for name, charter in load_presets().items():
+        (CHARTERS_DIR / f"{name}.md").write_text(render_charter_page(charter), encoding="utf-8")
 
 
 if __name__ == "__main__":

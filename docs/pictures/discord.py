@@ -13,72 +13,80 @@ from typing import Any
 
 from discord import ComponentType
 
-from adapters.discord.rendering import posted
-from docs.pictures.make import START, staged, with_a_card
-from docs.pictures.sheet import DISCORD, Sheet, Style, Words, written
+from adapters.discord.rendering import render_card
+from docs.pictures.canvas import DISCORD_THEME, ChatCanvas, TextSpan, TextStyle, write_pictures
+from docs.pictures.make import START_TIME, create_sample_poll, open_simulation
 
-_MARKED = re.compile(r"\\(.)|\*\*([^*\n]+)\*\*|`([^`\n]+)`|<t:(\d+):(\w)>")
+_MARKUP_PATTERN = re.compile(r"\\(.)|\*\*([^*\n]+)\*\*|`([^`\n]+)`|<t:(\d+):(\w)>")
 Json = dict[str, Any]
 
 
 def main() -> None:
     """Write the Discord pictures."""
-    written(pictures())
+    write_pictures(render_pictures())
 
 
-def pictures() -> dict[str, str]:
+def render_pictures() -> dict[str, str]:
     """Render the Discord pictures as SVG, keyed by file name."""
-    return {"discord-card.svg": _drawn("A card of a poll on Discord", asyncio.run(_shown()))}
+    return {
+        "discord-card.svg": _render_svg("A card of a poll on Discord", asyncio.run(_make_card_components()))
+    }
 
 
-async def _shown() -> Sequence[Json]:
+async def _make_card_components() -> Sequence[Json]:
     """Return the Discord components of a poll card that has some votes."""
-    async with staged() as simulation:
-        content = await with_a_card(simulation)
-        return posted(content, 1).view().to_components()
+    async with open_simulation() as simulation:
+        content = await create_sample_poll(simulation)
+        return render_card(content, 1).make_view().to_components()
 
 
-def _drawn(title: str, components: Sequence[Json]) -> str:
-    canvas = Sheet(title, DISCORD)
-    _draw(components, canvas)
-    return canvas.drawn(components[0]["accent_color"])
+def _render_svg(title: str, components: Sequence[Json]) -> str:
+    canvas = ChatCanvas(title, DISCORD_THEME)
+    _draw_components(components, canvas)
+    return canvas.render_svg(components[0]["accent_color"])
 
 
-def _draw(components: Sequence[Json], sheet: Sheet) -> None:
+def _draw_components(components: Sequence[Json], canvas: ChatCanvas) -> None:
     for component in components:
         match ComponentType(component["type"]):
             case ComponentType.container:
-                _draw(component["components"], sheet)
+                _draw_components(component["components"], canvas)
             case ComponentType.text_display:
                 for line in component["content"].split("\n"):
-                    spans = list(_words(line.removeprefix("### ")))
+                    spans = list(_parse_markup(line.removeprefix("### ")))
                     if line.startswith("-# "):
-                        sheet.small("".join(text for _, text in spans).removeprefix("-# "))
+                        canvas.draw_footnote("".join(text for _, text in spans).removeprefix("-# "))
                     elif line.startswith("### "):
-                        sheet.heading("".join(text for _, text in spans))
+                        canvas.draw_heading("".join(text for _, text in spans))
                     elif line:
-                        sheet.line(spans)
-                sheet.gap(6)
+                        canvas.draw_line(spans)
+                canvas.add_gap(6)
             case ComponentType.action_row:
-                sheet.buttons([button["label"] for button in component["components"]])
+                canvas.draw_buttons([button["label"] for button in component["components"]])
             case other:
                 raise ValueError(f"cannot draw {other}")
 
 
-def _words(line: str) -> Iterator[Words]:
+def _parse_markup(line: str) -> Iterator[TextSpan]:
     """Split a line of Discord markup into styled spans. Timestamps are shown in UTC."""
     end = 0
-    for match in _MARKED.finditer(line):
-        yield Style.PLAIN, line[end : match.start()]
+    for match in _MARKUP_PATTERN.finditer(line):
+        yield TextStyle.PLAIN, line[end : match.start()]
         escaped, bold, code, timestamp, time_style = match.groups()
         if timestamp:
             instant = datetime.fromtimestamp(int(timestamp), UTC)
-            in_days = f"in {(instant - START).days} days"
-            yield Style.PLAIN, in_days if time_style == "R" else f"{instant.day} {instant:%B %Y %H:%M}"
+            in_days = f"in {(instant - START_TIME).days} days"
+            yield TextStyle.PLAIN, in_days if time_style == "R" else f"{instant.day} {instant:%B %Y %H:%M}"
         else:
-            yield (Style.BOLD, bold) if bold else (Style.CODE, code) if code else (Style.PLAIN, escaped)
+            yield (
+                (TextStyle.BOLD, bold)
+                if bold
+                else (TextStyle.CODE, code)
+                if code
+                else (TextStyle.PLAIN, escaped)
+            )
         end = match.end()
-    yield Style.PLAIN, line[end:]
+    yield TextStyle.PLAIN, line[end:]
 
 
 if __name__ == "__main__":

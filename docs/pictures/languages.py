@@ -15,19 +15,19 @@ from tempfile import TemporaryDirectory
 
 from playwright.async_api import async_playwright
 
-from adapters.console.users import MAIN
-from adapters.web.http.server import Server
-from adapters.web.routes.public import Pages
+from adapters.console.users import MAIN_CHANNEL
+from adapters.web.http.server import HttpServer
+from adapters.web.routes.public import PublicPages
 from bot.app.bootstrap import App
-from docs.pictures.make import staged
-from docs.pictures.web import take
-from tests.support.browser import Browser, running
-from tests.support.program import free_port
-from tests.support.scenarios.web_members import founded, joins
-from tests.support.site import opened
+from docs.pictures.make import open_simulation
+from docs.pictures.web import take_screenshots
+from tests.support.browser import Browser, run_chromium
+from tests.support.program import get_free_port
+from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.site import open_site
 
-WIDTH = 375
-SAID = {
+PHONE_WIDTH = 375
+SETUP_COMMANDS = {
     "ru": (
         '/group create "Доступ в сельских районах" language:ru zone:Moscow rules:balanced',
         "/group set public:yes address:group",
@@ -42,36 +42,38 @@ SAID = {
     ),
 }
 """The commands that create a public group with a poll, by language."""
-PAGES = {"poll": "/group/P-1", "group": "/group"}
+PAGE_PATHS = {"poll": "/group/P-1", "group": "/group"}
 
 
 @asynccontextmanager
-async def site(language: str) -> AsyncIterator[str]:
+async def serve_localized_site(language: str) -> AsyncIterator[str]:
     """Serve the pages of a sample group in the given language, and yield the site's base URL."""
-    async with staged() as simulation:
-        for line in SAID[language]:
+    async with open_simulation() as simulation:
+        for line in SETUP_COMMANDS[language]:
             if line.startswith("/poll"):
                 # The group becomes public only after a waiting period.
-                await simulation.passes(timedelta(hours=49))
-            result = await simulation.says("ana", line, MAIN)
+                await simulation.advance_time(timedelta(hours=49))
+            result = await simulation.send_command("ana", line, MAIN_CHANNEL)
             assert result.ok, f"{line}\n{result.text}"
         assert isinstance(simulation.app, App)
-        server = Server("127.0.0.1", free_port())
+        server = HttpServer("127.0.0.1", get_free_port())
         await server.start()
-        server.serve("GET", "/*", Pages(simulation.app.engine, "https://forum.example.org").answer)
+        server.add_route(
+            "GET", "/*", PublicPages(simulation.app.engine, "https://forum.example.org").handle_request
+        )
         yield f"http://127.0.0.1:{server.port}"
         await server.stop()
 
 
-async def _letter(folder: Path) -> Path:
+async def _write_sample_email(folder: Path) -> Path:
     """Write the HTML of an Arabic email that announces a poll to a file, and return its path."""
-    async with opened(f"sqlite:///{folder}/site.db") as test_site:
-        await founded(test_site)
-        await joins(test_site, test_site.visitor())
-        await test_site.world.person("ana").says("/group set language:ar")
-        await test_site.world.person("ana").says('/poll open "هل نجتمع يوم الاثنين؟" closes:"in 5 days"')
-        await test_site.world.passes(days=1)
-        (email,) = test_site.letters.take()
+    async with open_site(f"sqlite:///{folder}/site.db") as test_site:
+        await create_web_group(test_site)
+        await join_by_email(test_site, test_site.make_client())
+        await test_site.world.get_actor("ana").send("/group set language:ar")
+        await test_site.world.get_actor("ana").send('/poll open "هل نجتمع يوم الاثنين؟" closes:"in 5 days"')
+        await test_site.world.advance(days=1)
+        (email,) = test_site.mail_server.take_emails()
     body = email.get_body(("html",))
     assert body is not None
     file = folder / "letter.html"
@@ -79,16 +81,20 @@ async def _letter(folder: Path) -> Path:
     return file
 
 
-async def _taken(chromium: str, folder: Path) -> None:
+async def _take_screenshots(chromium_url: str, folder: Path) -> None:
     async with async_playwright() as driver:
-        browser = Browser(await driver.chromium.connect_over_cdp(chromium))
-        for language in SAID:
-            async with site(language) as base_url:
-                for name, path in PAGES.items():
-                    await take(browser, f"{name}-{language}", base_url + path, WIDTH, language)
-        await take(browser, "e-mail-ar", (await _letter(folder)).as_uri(), WIDTH, "ar")
+        browser = Browser(await driver.chromium.connect_over_cdp(chromium_url))
+        for language in SETUP_COMMANDS:
+            async with serve_localized_site(language) as base_url:
+                for name, path in PAGE_PATHS.items():
+                    await take_screenshots(
+                        browser, f"{name}-{language}", base_url + path, PHONE_WIDTH, language
+                    )
+        await take_screenshots(
+            browser, "e-mail-ar", (await _write_sample_email(folder)).as_uri(), PHONE_WIDTH, "ar"
+        )
 
 
 if __name__ == "__main__":
-    with TemporaryDirectory() as folder, running(Path(folder, "chromium")) as address:
-        asyncio.run(_taken(address, Path(folder)))
+    with TemporaryDirectory() as folder, run_chromium(Path(folder, "chromium")) as address:
+        asyncio.run(_take_screenshots(address, Path(folder)))

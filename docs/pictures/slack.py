@@ -12,101 +12,117 @@ from datetime import UTC, datetime
 from html import unescape
 from typing import Any
 
-from adapters.console.users import MAIN, where
-from adapters.slack.markup import JOINER
-from adapters.slack.modals import Origin, form_view
-from adapters.slack.rendering import render
+from adapters.console.users import MAIN_CHANNEL, make_console_channel
+from adapters.slack.markup import WORD_JOINER
+from adapters.slack.modals import ModalOrigin, render_form_modal
+from adapters.slack.rendering import render_message
 from bot.models.interactions import Form
-from docs.pictures.make import staged, with_a_card
-from docs.pictures.sheet import SLACK, Sheet, Style, Words, written
+from docs.pictures.canvas import SLACK_THEME, ChatCanvas, TextSpan, TextStyle, write_pictures
+from docs.pictures.make import create_sample_poll, open_simulation
 
-_MARKED = re.compile(r"\*([^*\n]+)\*|`([^`\n]+)`|<!date\^[^|>]*\|([^>]*)>|<([^>]*)>")
+_MRKDWN_PATTERN = re.compile(r"\*([^*\n]+)\*|`([^`\n]+)`|<!date\^[^|>]*\|([^>]*)>|<([^>]*)>")
 Json = dict[str, Any]
 
 
 def main() -> None:
     """Write the Slack pictures."""
-    written(pictures())
+    write_pictures(render_pictures())
 
 
-def pictures() -> dict[str, str]:
+def render_pictures() -> dict[str, str]:
     """Render the Slack pictures as SVG, keyed by file name."""
-    card, pinned, modal = asyncio.run(_shown())
+    card, pinned, modal = asyncio.run(_make_sample_blocks())
     return {
-        "slack-card.svg": _drawn("A card of a poll in Slack", card),
-        "slack-pinned.svg": _drawn("The pinned card of a group in Slack", pinned),
-        "slack-modal.svg": _drawn("The window that asks for a new poll in Slack", modal),
+        "slack-card.svg": _render_svg("A card of a poll in Slack", card),
+        "slack-pinned.svg": _render_svg("The pinned card of a group in Slack", pinned),
+        "slack-modal.svg": _render_svg("The window that asks for a new poll in Slack", modal),
     }
 
 
-async def _shown() -> tuple[list[Json], ...]:
+async def _make_sample_blocks() -> tuple[list[Json], ...]:
     """Return the Slack blocks of a poll card with votes, the pinned card and the new-poll modal."""
-    async with staged() as simulation:
-        card = await with_a_card(simulation)
+    async with open_simulation() as simulation:
+        card = await create_sample_poll(simulation)
         form = await simulation.app.engine.handle(
-            simulation.callers.says("ana", "/poll open", where("ana", MAIN))
+            simulation.users.make_command_request(
+                "ana", "/poll open", make_console_channel("ana", MAIN_CHANNEL)
+            )
         )
         assert isinstance(form, Form)
-        modal = form_view(form, Origin(""))
-        await simulation.says("ana", '/action add "Book the interpreters" who:@ben due:friday', MAIN)
-        await simulation.says("ana", '/action add "Translate the summary" who:@esra due:monday', MAIN)
+        modal = render_form_modal(form, ModalOrigin(""))
+        await simulation.send_command(
+            "ana", '/action add "Book the interpreters" who:@ben due:friday', MAIN_CHANNEL
+        )
+        await simulation.send_command(
+            "ana", '/action add "Translate the summary" who:@esra due:monday', MAIN_CHANNEL
+        )
         pinned = next(
-            message.view for message in simulation.recorder.messages.values() if message.view.is_pinned
+            message.content for message in simulation.recorder.messages.values() if message.content.is_pinned
         )
         modal_blocks = [{"type": "header", "text": modal["title"]}, *modal["blocks"]]
-        return *(render(content.blocks, content.reader).blocks for content in (card, pinned)), modal_blocks
+        return *(
+            render_message(content.blocks, content.locale).blocks for content in (card, pinned)
+        ), modal_blocks
 
 
-def _drawn(title: str, blocks: Sequence[Json]) -> str:
-    canvas = Sheet(title, SLACK, says=blocks[-1]["type"] != "input")
+def _render_svg(title: str, blocks: Sequence[Json]) -> str:
+    canvas = ChatCanvas(title, SLACK_THEME, is_message=blocks[-1]["type"] != "input")
     for block in blocks:
         match block["type"]:
             case "header":
-                canvas.heading(block["text"]["text"])
-                canvas.gap(6)
+                canvas.draw_heading(block["text"]["text"])
+                canvas.add_gap(6)
             case "section":
-                for line in block["text"]["text"].replace(JOINER, "").split("\n"):
-                    canvas.line(_words(line))
-                canvas.gap()
+                for line in block["text"]["text"].replace(WORD_JOINER, "").split("\n"):
+                    canvas.draw_line(_parse_mrkdwn(line))
+                canvas.add_gap()
             case "actions":
                 buttons = {button["text"]["text"]: button.get("style") for button in block["elements"]}
                 primary = next((label for label, style in buttons.items() if style == "primary"), "")
-                canvas.buttons(list(buttons), primary=primary)
+                canvas.draw_buttons(list(buttons), primary=primary)
             case "context":
                 (element,) = block["elements"]
-                canvas.small("".join(text for _, text in _words(element["text"])))
+                canvas.draw_footnote("".join(text for _, text in _parse_mrkdwn(element["text"])))
             case "input":
-                _field(block, canvas)
+                _draw_input(block, canvas)
             case other:
                 raise ValueError(f"cannot draw {other}")
-    return canvas.drawn()
+    return canvas.render_svg()
 
 
-def _field(block: Json, sheet: Sheet) -> None:
+def _draw_input(block: Json, canvas: ChatCanvas) -> None:
     label = block["label"]["text"] + (" (optional)" if block["optional"] else "")
     hint = block["hint"]["text"] if "hint" in block else ""
     match block["element"]:
         case {"type": "plain_text_input"}:
-            sheet.field(label, hint, "")
+            canvas.draw_field(label, hint, "")
         case {"type": "static_select", "initial_option": chosen}:
-            sheet.field(label, hint, chosen["text"]["text"], picks=True)
+            canvas.draw_field(label, hint, chosen["text"]["text"], is_select=True)
         case {"type": "datetimepicker", "initial_date_time": timestamp}:
-            sheet.field(label, hint, f"{datetime.fromtimestamp(timestamp, UTC):%d %B %Y, %H:%M}", picks=True)
+            canvas.draw_field(
+                label, hint, f"{datetime.fromtimestamp(timestamp, UTC):%d %B %Y, %H:%M}", is_select=True
+            )
         case {"type": "checkboxes", "options": options}:
-            sheet.ticks(label, [option["text"]["text"] for option in options])
+            canvas.draw_checkboxes(label, [option["text"]["text"] for option in options])
         case other:
             raise ValueError(f"cannot draw {other}")
 
 
-def _words(line: str) -> Iterator[Words]:
+def _parse_mrkdwn(line: str) -> Iterator[TextSpan]:
     """Split a line of Slack's mrkdwn into styled spans."""
     end = 0
-    for match in _MARKED.finditer(line):
-        yield Style.PLAIN, unescape(line[end : match.start()])
+    for match in _MRKDWN_PATTERN.finditer(line):
+        yield TextStyle.PLAIN, unescape(line[end : match.start()])
         bold, code, date, other = (unescape(text) if text else "" for text in match.groups())
-        yield (Style.BOLD, bold) if bold else (Style.CODE, code) if code else (Style.PLAIN, date or other)
+        yield (
+            (TextStyle.BOLD, bold)
+            if bold
+            else (TextStyle.CODE, code)
+            if code
+            else (TextStyle.PLAIN, date or other)
+        )
         end = match.end()
-    yield Style.PLAIN, unescape(line[end:])
+    yield TextStyle.PLAIN, unescape(line[end:])
 
 
 if __name__ == "__main__":

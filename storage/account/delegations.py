@@ -11,12 +11,12 @@ import sqlalchemy as sa
 from bot.addresses import AccountRef
 from bot.i18n import Text
 from storage.account import linking, revocations
-from storage.db.base import Model, personal_column, table
+from storage.db.base import Model, get_table, personal_column
 from storage.db.session import Session
 from storage.groups.tables import ACCOUNT, HAS_ACCOUNT
 
 
-class DelegationRow(Model, table=True):
+class Delegation(Model, table=True):
     """An account whose link or code was handed to a coordinator."""
 
     __tablename__ = "delegation"
@@ -26,21 +26,21 @@ class DelegationRow(Model, table=True):
     """The participant number of that coordinator."""
 
 
-DELEGATION = table(DelegationRow)
+DELEGATION = get_table(Delegation)
 IS_DELEGATED = sa.exists().where(DELEGATION.c.account == ACCOUNT.c.ref).correlate_except(DELEGATION)
 """The condition that an `ACCOUNT` row is delegated."""
 HAS_OWN_ACCOUNT = HAS_ACCOUNT.where(~IS_DELEGATED)
 """The condition that the holder of a `MEMBERSHIP` row has a chat account or an email address."""
 
 
-def add(session: Session, account: AccountRef, issuer_number: int) -> None:
+def add_delegation(session: Session, account: AccountRef, issuer_number: int) -> None:
     """Mark an account as delegated."""
-    session.add(DelegationRow(account=str(account), issuer_number=issuer_number))
+    session.add(Delegation(account=str(account), issuer_number=issuer_number))
 
 
 def find_issuer(session: Session, account: AccountRef) -> int | None:
     """Return the coordinator's participant number, or None if the account is not delegated."""
-    delegation = session.get(DelegationRow, str(account))
+    delegation = session.get(Delegation, str(account))
     return delegation.issuer_number if delegation else None
 
 
@@ -56,9 +56,9 @@ def list_own_accounts(session: Session, person_id: int) -> list[AccountRef]:
     ]
 
 
-def revoke(session: Session, person_id: int, now: datetime) -> None:
+def revoke_delegations(session: Session, person_id: int, now: datetime) -> None:
     """End the links, codes and sessions that coordinators have issued for a person."""
     for account in linking.list_accounts(session, person_id):
         if is_delegated(session, account):
-            revocations.revoke(session, account, now)
+            revocations.revoke_account(session, account, now)
             linking.delete_code(session, person_id)

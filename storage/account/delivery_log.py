@@ -23,25 +23,25 @@ from sqlmodel import Field, col, delete, update
 
 from bot.frozen import frozen
 from bot.i18n import Text
-from bot.models.delivery_log import LATE_AFTER, DeliveryState, NotificationKind, Reason
+from bot.models.delivery_log import LATE_AFTER, DeliveryReason, DeliveryState, NotificationKind
 from bot.ports import Priority
 from storage.account import notifications
-from storage.db.base import Model, StoredText, datetime_column, enum, personal_column, table
+from storage.db.base import Model, StoredText, datetime_column, enum_column, get_table, personal_column
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.engine.outbox import OutboxRow
-from storage.groups.tables import GROUP, IS_ACTIVE, MEMBERSHIP, ONLY_BY_MAIL, PERSON, is_sitting
+from storage.groups.tables import GROUP, IS_ACTIVE, IS_EMAIL_ONLY, MEMBERSHIP, PERSON, is_current_membership
 from storage.members import memberships, people
 
 log = logging.getLogger(__name__)
 
-PLAN: Final = "me planned"
-PLAN_URGENTLY: Final = "me tell"
-WAKE_BATCH: Final = "me note"
+PLAN_JOB: Final = "me planned"
+URGENT_PLAN_JOB: Final = "me tell"
+WAKE_BATCH_JOB: Final = "me note"
 """Job kinds: run one person's planner, do so for something urgent, and wake a `WakeBatch`."""
 WAKE_BATCH_SIZE = 100
 RETENTION: Final = timedelta(days=30)
-BOUNCE_MATCH: Final = timedelta(minutes=1)
+BOUNCE_MATCH_PERIOD: Final = timedelta(minutes=1)
 """A bounce is attributed to what was logged as sent within this time after the email was written."""
 
 
@@ -59,14 +59,14 @@ class NotificationRow(Model, table=True):
         Text("the delivery log of your notifications"), foreign_key="person.id"
     )
     group_id: int | None
-    kind: NotificationKind = enum(NotificationKind)
-    thing: StoredText = Field(index=True)
+    kind: NotificationKind = enum_column(NotificationKind)
+    entity_key: StoredText = Field(index=True)
     short_id: StoredText
     send_at: datetime = datetime_column()
     deadline: datetime | None = datetime_column(default=None, nullable=True)
-    state: DeliveryState = enum(DeliveryState)
-    reason: Reason = enum(Reason)
-    message: StoredText
+    state: DeliveryState = enum_column(DeliveryState)
+    reason: DeliveryReason = enum_column(DeliveryReason)
+    message_subject: StoredText
     address: str = personal_column()
     updated_at: datetime = datetime_column(index=True)
 
@@ -79,7 +79,7 @@ class Notification:
     """The recipient, or the author of a reminder for a group. None for a mailing list."""
     group_id: int | None
     kind: NotificationKind
-    thing: str
+    entity_key: str
     """The key of what it is about."""
     short_id: str = ""
     """Such as P-3. Empty if the entity has none."""
@@ -87,24 +87,26 @@ class Notification:
     """The planned time."""
     deadline: datetime | None = None
     state: DeliveryState = DeliveryState.HELD
-    reason: Reason
-    message: str = ""
+    reason: DeliveryReason
+    message_subject: str = ""
     """The subject of the outbox row that carries it, to `address`. Both are empty until it is queued."""
     address: str = ""
     updated_at: datetime | None = None
     id: int | None = None
 
-    def as_queued(self, message: str, address: str, now: datetime) -> Self:
+    def as_queued(self, message_subject: str, address: str, now: datetime) -> Self:
         """Return it as carried by an outbox message. If that is late, the reason becomes downtime."""
-        reason = Reason.DOWNTIME if now - self.send_at > LATE_AFTER else self.reason
-        return replace(self, state=DeliveryState.QUEUED, message=message, address=address, reason=reason)
+        reason = DeliveryReason.DOWNTIME if now - self.send_at > LATE_AFTER else self.reason
+        return replace(
+            self, state=DeliveryState.QUEUED, message_subject=message_subject, address=address, reason=reason
+        )
 
-    def as_dropped(self, reason: Reason) -> Self:
+    def as_dropped(self, reason: DeliveryReason) -> Self:
         """Return it as given up without an attempt."""
         return replace(self, state=DeliveryState.DROPPED, reason=reason)
 
 
-NOTIFICATION = table(NotificationRow)
+NOTIFICATION = get_table(NotificationRow)
 _FIELDS: Final = tuple(field.name for field in fields(Notification))
 _IS_HELD = NOTIFICATION.c.state == DeliveryState.HELD
 _IS_QUEUED = NOTIFICATION.c.state == DeliveryState.QUEUED
@@ -115,7 +117,7 @@ _INSERT = sa.insert(NOTIFICATION).returning(NOTIFICATION.c.id)
 _UPDATE = sa.update(NOTIFICATION).where(NOTIFICATION.c.id == sa.bindparam("entry_id"))
 _UNSENT = _ENTRIES.where(
     NOTIFICATION.c.address == sa.bindparam("address"),
-    NOTIFICATION.c.message == sa.bindparam("message_subject"),
+    NOTIFICATION.c.message_subject == sa.bindparam("message_subject"),
     _IS_QUEUED | (NOTIFICATION.c.state == DeliveryState.FAILED),  # A dead letter can be sent again.
 )
 
@@ -127,7 +129,7 @@ def _make_notification(row: sa.Row[*tuple[Any, ...]]) -> Notification:
 # Writing the log
 
 
-def save(session: Session, notification: Notification, now: datetime) -> None:
+def save_notification(session: Session, notification: Notification, now: datetime) -> None:
     """Insert or update a log entry, and write its INFO line once the transaction has committed."""
     values = {name: getattr(notification, name) for name in _FIELDS if name != "id"}
     values["updated_at"] = now
@@ -151,7 +153,7 @@ def _write_log_line(entry_id: int, notification: Notification) -> None:
 
 
 def mark_sent(
-    session: Session, message: str, address: str, things: Collection[str] | None, now: datetime
+    session: Session, message_subject: str, address: str, entity_keys: Collection[str] | None, now: datetime
 ) -> None:
     """Record that a message arrived.
 
@@ -162,25 +164,33 @@ def mark_sent(
         entity_keys: The keys of what it mentioned. Its other notifications are dropped. None means all of them.
         now: When it was sent.
     """
-    for entry in _list_unsent(session, message, address):
+    for entry in _list_unsent(session, message_subject, address):
         assert entry.updated_at is not None
         is_late = now - entry.updated_at > LATE_AFTER
-        if things is None or entry.thing in things:
-            reason = Reason.OUTAGE if is_late or entry.state is DeliveryState.FAILED else entry.reason
-            save(session, replace(entry, state=DeliveryState.SENT, reason=reason), now)
+        if entity_keys is None or entry.entity_key in entity_keys:
+            reason = DeliveryReason.OUTAGE if is_late or entry.state is DeliveryState.FAILED else entry.reason
+            save_notification(session, replace(entry, state=DeliveryState.SENT, reason=reason), now)
         elif entry.state is DeliveryState.QUEUED:
-            save(session, entry.as_dropped(Reason.OUTAGE if is_late else Reason.NOT_NEEDED), now)
+            save_notification(
+                session,
+                entry.as_dropped(DeliveryReason.OUTAGE if is_late else DeliveryReason.NOT_NEEDED),
+                now,
+            )
 
 
-def mark_failed(session: Session, message: str, address: str, reason: Reason, now: datetime) -> None:
+def mark_failed(
+    session: Session, message_subject: str, address: str, reason: DeliveryReason, now: datetime
+) -> None:
     """Record that a message was given up."""
-    _fail(session, _list_unsent(session, message, address), reason, now)
+    _fail(session, _list_unsent(session, message_subject, address), reason, now)
 
 
-def delete_all(session: Session, person_id: int) -> None:
+def delete_for_person(session: Session, person_id: int) -> None:
     """Delete a person's log entries, and what the planner remembers of them."""
     session.exec(delete(NotificationRow).where(col(NotificationRow.person_id) == person_id))
-    session.exec(delete(notifications.ToldRow).where(col(notifications.ToldRow.person_id) == person_id))
+    session.exec(
+        delete(notifications.NotifiedItemRow).where(col(notifications.NotifiedItemRow.person_id) == person_id)
+    )
 
 
 def mark_bounced(session: Session, address: str, written_at: datetime, now: datetime) -> None:
@@ -188,27 +198,27 @@ def mark_bounced(session: Session, address: str, written_at: datetime, now: date
     query = _ENTRIES.where(
         NOTIFICATION.c.address == address,
         NOTIFICATION.c.state == DeliveryState.SENT,
-        NOTIFICATION.c.updated_at.between(written_at, written_at + BOUNCE_MATCH),
+        NOTIFICATION.c.updated_at.between(written_at, written_at + BOUNCE_MATCH_PERIOD),
     )
-    _fail(session, [_make_notification(row) for row in session.exec(query)], Reason.BOUNCED, now)
+    _fail(session, [_make_notification(row) for row in session.exec(query)], DeliveryReason.BOUNCED, now)
 
 
-def _fail(session: Session, entries: Iterable[Notification], reason: Reason, now: datetime) -> None:
+def _fail(session: Session, entries: Iterable[Notification], reason: DeliveryReason, now: datetime) -> None:
     for entry in entries:
-        save(session, replace(entry, state=DeliveryState.FAILED, reason=reason), now)
+        save_notification(session, replace(entry, state=DeliveryState.FAILED, reason=reason), now)
         if entry.person_id is not None:
-            notifications.mark_undelivered(session, entry.person_id, entry.thing, entry.message)
+            notifications.mark_undelivered(session, entry.person_id, entry.entity_key, entry.message_subject)
 
 
-def _list_unsent(session: Session, message: str, address: str) -> list[Notification]:
-    rows = session.exec(_UNSENT, params={"address": address, "message_subject": message})
+def _list_unsent(session: Session, message_subject: str, address: str) -> list[Notification]:
+    rows = session.exec(_UNSENT, params={"address": address, "message_subject": message_subject})
     return [_make_notification(row) for row in rows]
 
 
 def readdress_queued(session: Session, old_address: str, new_address: str) -> None:
     """Make queued entries follow their outbox messages to another account of the same person."""
     is_moved = sa.exists().where(
-        col(OutboxRow.address) == new_address, col(OutboxRow.subject) == NotificationRow.message
+        col(OutboxRow.address) == new_address, col(OutboxRow.subject) == NotificationRow.message_subject
     )
     queued = update(NotificationRow).where(col(NotificationRow.address) == old_address, _IS_QUEUED, is_moved)
     session.exec(queued.values(address=new_address))
@@ -216,12 +226,12 @@ def readdress_queued(session: Session, old_address: str, new_address: str) -> No
 
 def drop_unqueued(session: Session, now: datetime) -> None:
     """Drop the queued entries whose outbox message was discarded when a backup was restored."""
-    has_message = sa.exists().where(col(OutboxRow.subject) == NotificationRow.message)
+    has_message = sa.exists().where(col(OutboxRow.subject) == NotificationRow.message_subject)
     orphans = update(NotificationRow).where(_IS_QUEUED, ~has_message)
-    session.exec(orphans.values(state=DeliveryState.DROPPED, reason=Reason.DOWNTIME, updated_at=now))
+    session.exec(orphans.values(state=DeliveryState.DROPPED, reason=DeliveryReason.DOWNTIME, updated_at=now))
 
 
-def purge(session: Session, before: datetime) -> None:
+def purge_notifications(session: Session, before: datetime) -> None:
     """Delete the entries that were last changed and due before a given time."""
     expired = col(NotificationRow.updated_at) < before, col(NotificationRow.send_at) < before
     session.exec(delete(NotificationRow).where(*expired))
@@ -242,9 +252,9 @@ def list_planned(session: Session, person_id: int) -> list[Notification]:
     return [_make_notification(row) for row in session.exec(_PLANNED, params={"person_id": person_id})]
 
 
-def find_held(session: Session, thing: str) -> Notification | None:
+def find_held(session: Session, entity_key: str) -> Notification | None:
     """Return the entry for the next occurrence of a requested reminder."""
-    row = session.exec(_ENTRIES.where(NOTIFICATION.c.thing == thing, _IS_HELD)).first()
+    row = session.exec(_ENTRIES.where(NOTIFICATION.c.entity_key == entity_key, _IS_HELD)).first()
     return _make_notification(row) if row else None
 
 
@@ -255,37 +265,41 @@ def list_latest(session: Session, person_id: int, limit: int) -> list[Notificati
     return [_make_notification(row) for row in session.exec(query.limit(limit))]
 
 
-class OutcomeCount(NamedTuple):
+class DeliveryOutcomeCount(NamedTuple):
     """The number of people whose latest log entry has a given state and reason."""
 
     state: DeliveryState
-    reason: Reason
+    reason: DeliveryReason
     people: int
 
 
 _ENTRY = NOTIFICATION.alias("entry")
 
 
-def count_latest_outcomes(session: Session, thing: str) -> list[OutcomeCount]:
+def count_latest_outcomes(session: Session, entity_key: str) -> list[DeliveryOutcomeCount]:
     """Count the people notified about something, by the state and reason of their latest entry that is not a plan."""
-    is_plan = _IS_HELD & (NOTIFICATION.c.reason != Reason.AWAY)
-    counted = NOTIFICATION.c.thing == thing, ~is_plan, NOTIFICATION.c.reason != Reason.NOT_NEEDED
+    is_plan = _IS_HELD & (NOTIFICATION.c.reason != DeliveryReason.AWAY)
+    counted = (
+        NOTIFICATION.c.entity_key == entity_key,
+        ~is_plan,
+        NOTIFICATION.c.reason != DeliveryReason.NOT_NEEDED,
+    )
     latest = sa.select(sa.func.max(NOTIFICATION.c.id)).where(*counted).group_by(NOTIFICATION.c.person_id)
     outcome = _ENTRY.c.state, _ENTRY.c.reason
     query = sa.select(*outcome, sa.func.count()).where(_ENTRY.c.id.in_(latest)).group_by(*outcome)
-    return [OutcomeCount(*row) for row in session.exec(query).all()]
+    return [DeliveryOutcomeCount(*row) for row in session.exec(query).all()]
 
 
 @frozen
-class LogEntry:
+class DeliveryLogEntry:
     """A log entry with the names that an operator needs. They are empty where there is no person or group."""
 
     notification: Notification
-    person: str
-    group: str
+    person_name: str
+    group_name: str
 
 
-def list_log(session: Session, since: datetime) -> list[LogEntry]:
+def list_log_entries(session: Session, since: datetime) -> list[DeliveryLogEntry]:
     """List the entries that are planned for, or were changed at, a given time or later, oldest first."""
     query = (
         _ENTRIES.add_columns(PERSON.c.name.label("person_name"), GROUP.c.name.label("group_name"))
@@ -295,7 +309,7 @@ def list_log(session: Session, since: datetime) -> list[LogEntry]:
         .order_by(NOTIFICATION.c.send_at, NOTIFICATION.c.id)
     )
     return [
-        LogEntry(_make_notification(row), row.person_name or "", row.group_name or "")
+        DeliveryLogEntry(_make_notification(row), row.person_name or "", row.group_name or "")
         for row in session.exec(query).all()
     ]
 
@@ -322,7 +336,9 @@ class WakeBatch:
         return cls(**json.loads(text))
 
 
-def wake(session: Session, person_id: int, at: datetime, *, urgent: bool = False, repeat: str = "") -> None:
+def wake_planner(
+    session: Session, person_id: int, due_at: datetime, *, urgent: bool = False, repeat: str = ""
+) -> None:
     """Run a person's planner at a given time.
 
     Args:
@@ -333,36 +349,38 @@ def wake(session: Session, person_id: int, at: datetime, *, urgent: bool = False
         repeat: The key of a need to announce even if the person has heard of it.
     """
     if repeat:
-        notifications.request_repeat(session, person_id, repeat, at)
-    outbox.schedule_job(session, PLAN_URGENTLY if urgent else PLAN, str(person_id), at, Priority.LOW)
+        notifications.request_repeat(session, person_id, repeat, due_at)
+    outbox.schedule_job(
+        session, URGENT_PLAN_JOB if urgent else PLAN_JOB, str(person_id), due_at, Priority.LOW
+    )
 
 
-def wake_all(
-    session: Session, person_ids: Iterable[int], at: datetime, *, urgent: bool = False, repeat: str = ""
+def wake_planners(
+    session: Session, person_ids: Iterable[int], due_at: datetime, *, urgent: bool = False, repeat: str = ""
 ) -> None:
     """Call `wake_planner` for several people. Jobs wake a crowd in batches, so that votes do not wait for it."""
     ids = list(person_ids)
     if len(ids) <= WAKE_BATCH_SIZE:
         for person_id in ids:
-            wake(session, person_id, at, urgent=urgent, repeat=repeat)
+            wake_planner(session, person_id, due_at, urgent=urgent, repeat=repeat)
         return
     for start in range(0, len(ids), WAKE_BATCH_SIZE):
         batch = WakeBatch(person_ids=ids[start : start + WAKE_BATCH_SIZE], urgent=urgent, repeat=repeat)
-        outbox.schedule_job(session, WAKE_BATCH, str(batch), at, Priority.LOW)
+        outbox.schedule_job(session, WAKE_BATCH_JOB, str(batch), due_at, Priority.LOW)
 
 
-def wake_batch(session: Session, batch: WakeBatch, at: datetime) -> None:
+def wake_batch(session: Session, batch: WakeBatch, due_at: datetime) -> None:
     """Wake the people of a batch whose job is due."""
     ids = (
         batch.person_ids
         if batch.email_members_of is None
-        else people.by_mail(session, batch.email_members_of)
+        else people.list_email_only_person_ids(session, batch.email_members_of)
     )
-    wake_all(session, ids, at, urgent=batch.urgent, repeat=batch.repeat)
+    wake_planners(session, ids, due_at, urgent=batch.urgent, repeat=batch.repeat)
 
 
 def wake_participants(
-    session: Session, group_id: int, participants: Iterable[int], at: datetime, *, urgent: bool = False
+    session: Session, group_id: int, participants: Iterable[int], due_at: datetime, *, urgent: bool = False
 ) -> None:
     """Wake members by their participant numbers. Those who have left are skipped."""
     numbers = set(participants)
@@ -370,36 +388,38 @@ def wake_participants(
         ids = [person_id for number, person_id in _list_members(session, group_id) if number in numbers]
     else:
         ids = notifications.list_person_ids(session, group_id, sorted(numbers))
-    wake_all(session, ids, at, urgent=urgent)
+    wake_planners(session, ids, due_at, urgent=urgent)
 
 
-def wake_members(session: Session, group_id: int, at: datetime) -> None:
+def wake_members(session: Session, group_id: int, due_at: datetime) -> None:
     """Wake all members of a group."""
-    wake_all(session, (person_id for _, person_id in _list_members(session, group_id)), at)
+    wake_planners(session, (person_id for _, person_id in _list_members(session, group_id)), due_at)
 
 
-def wake_coordinators(session: Session, group_id: int, at: datetime, *, urgent: bool = False) -> None:
+def wake_coordinators(session: Session, group_id: int, due_at: datetime, *, urgent: bool = False) -> None:
     """Wake the coordinators of a group."""
-    wake_all(
+    wake_planners(
         session,
         (member.person_id for member in memberships.list_coordinators(session, group_id)),
-        at,
+        due_at,
         urgent=urgent,
     )
 
 
-def wake_email_members(session: Session, group_id: int, at: datetime) -> None:
+def wake_email_members(session: Session, group_id: int, due_at: datetime) -> None:
     """Wake the members without a chat, because a channel is told something at `due_at`. A job looks up who they are."""
     # Any large group is assumed to have some, because making sure would take too long.
-    is_candidate = (MEMBERSHIP.c.number > WAKE_BATCH_SIZE) | (IS_ACTIVE & ONLY_BY_MAIL)
+    is_candidate = (MEMBERSHIP.c.number > WAKE_BATCH_SIZE) | (IS_ACTIVE & IS_EMAIL_ONLY)
     query = sa.select(MEMBERSHIP.c.id).where(MEMBERSHIP.c.group_id == group_id, is_candidate).limit(1)
     if session.scalar(query) is not None:
-        outbox.schedule_job(session, WAKE_BATCH, str(WakeBatch(email_members_of=group_id)), at, Priority.LOW)
+        outbox.schedule_job(
+            session, WAKE_BATCH_JOB, str(WakeBatch(email_members_of=group_id)), due_at, Priority.LOW
+        )
 
 
 def _list_members(session: Session, group_id: int) -> list[tuple[int, int]]:
     """List the participant number and person id of each current member."""
     query = sa.select(MEMBERSHIP.c.number, MEMBERSHIP.c.person_id).where(
-        MEMBERSHIP.c.group_id == group_id, is_sitting(MEMBERSHIP)
+        MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP)
     )
     return [(number, person_id) for number, person_id in session.exec(query).all()]

@@ -8,11 +8,11 @@ from sqlmodel import Field, col, delete, select
 from bot.addresses import AccountRef
 from bot.i18n import Text
 from bot.models.auth import REVERT_PERIOD
-from storage.db.base import Model, datetime_column, personal_column, table
+from storage.db.base import Model, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.engine.outbox import IS_CARD, OutboxRow
 
-NOTICE: Final = "email changed"
+NOTICE_KIND: Final = "email changed"
 """The kind of message to the previous address. Its subject is the key of the change."""
 
 
@@ -32,10 +32,10 @@ class EmailChange(Model, table=True):
         return self.changed_at + REVERT_PERIOD
 
 
-EMAIL_CHANGE = table(EmailChange)
+EMAIL_CHANGE = get_table(EmailChange)
 
 
-def add(session: Session, key: str, account: AccountRef, now: datetime) -> None:
+def add_email_change(session: Session, key: str, account: AccountRef, now: datetime) -> None:
     """Record that the address of an account has changed."""
     session.add(EmailChange(key=key, account=str(account), changed_at=now))
 
@@ -58,10 +58,10 @@ def delete_from(session: Session, account: str, first_id: int) -> None:
     session.exec(delete(EmailChange).where(*changes))
 
 
-def purge(session: Session, now: datetime) -> None:
+def purge_expired(session: Session, now: datetime) -> None:
     """Delete the changes that have expired, and their notices."""
     has_expired = col(EmailChange.changed_at) < now - REVERT_PERIOD
     keys = select(EmailChange.key).where(has_expired)
-    notices = col(OutboxRow.kind) == NOTICE, col(OutboxRow.subject).in_(keys), IS_CARD
+    notices = col(OutboxRow.kind) == NOTICE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD
     session.exec(delete(OutboxRow).where(*notices))
     session.exec(delete(EmailChange).where(has_expired))

@@ -6,12 +6,12 @@ from collections.abc import Collection, Iterable
 from sqlmodel import Field
 
 from bot.addresses import AccountRef
-from storage.db.base import Model, StoredText, table
+from storage.db.base import Model, StoredText, get_table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 
 
-class MarkRow(Model, table=True):
+class ErasedAccount(Model, table=True):
     """The hexadecimal HMAC-SHA256 of an erased account's address.
 
     Each group that had removed the person gets a further row, for the address and the group. An unlinked account has
@@ -20,10 +20,10 @@ class MarkRow(Model, table=True):
 
     __tablename__ = "erased_account"
 
-    mark: StoredText = Field(primary_key=True)
+    hash: StoredText = Field(primary_key=True)
 
 
-class MarkSecretRow(Model, table=True):
+class ErasureSecret(Model, table=True):
     """The key of all hashes: a single row, added when the first person is erased."""
 
     __tablename__ = "erasure_secret"
@@ -32,16 +32,16 @@ class MarkSecretRow(Model, table=True):
     secret: StoredText
 
 
-MARK = table(MarkRow)
-SECRET = table(MarkSecretRow)
+ERASED_ACCOUNT = get_table(ErasedAccount)
+ERASURE_SECRET = get_table(ErasureSecret)
 _SECRET_ID = 1
 
 
-def add(
+def add_erased_accounts(
     session: Session,
     accounts: Iterable[AccountRef],
-    removed: Collection[int],
-    fresh: str,
+    removed_from: Collection[int],
+    new_key: str,
     *,
     erased: bool = True,
 ) -> None:
@@ -54,13 +54,13 @@ def add(
         new_key: A random key, which becomes the secret if there is none yet.
         erased: Whether imports must skip the accounts, too.
     """
-    new_secret = {"id": _SECRET_ID, "secret": fresh}
-    session.exec(insert_or_ignore(session, MarkSecretRow, on=("id",)), params=new_secret)
-    secret = session.get_one(MarkSecretRow, _SECRET_ID).secret
-    scopes = (*removed, None) if erased else removed
+    new_secret = {"id": _SECRET_ID, "secret": new_key}
+    session.exec(insert_or_ignore(session, ErasureSecret, on=("id",)), params=new_secret)
+    secret = session.get_one(ErasureSecret, _SECRET_ID).secret
+    scopes = (*removed_from, None) if erased else removed_from
     rows = [{"hash": _make_hash(secret, account, group_id)} for account in accounts for group_id in scopes]
     if rows:
-        session.exec(insert_or_ignore(session, MarkRow, on=("hash",)), params=rows)
+        session.exec(insert_or_ignore(session, ErasedAccount, on=("hash",)), params=rows)
 
 
 def was_removed(session: Session, accounts: Iterable[AccountRef], group_id: int) -> bool:
@@ -68,17 +68,19 @@ def was_removed(session: Session, accounts: Iterable[AccountRef], group_id: int)
     return bool(_list_marked(session, accounts, group_id))
 
 
-def among(session: Session, accounts: Iterable[AccountRef]) -> frozenset[AccountRef]:
+def filter_erased(session: Session, accounts: Iterable[AccountRef]) -> frozenset[AccountRef]:
     """Return those of the accounts that have been erased before."""
     return frozenset(_list_marked(session, accounts, None))
 
 
 def _list_marked(session: Session, accounts: Iterable[AccountRef], group_id: int | None) -> list[AccountRef]:
-    row = session.get(MarkSecretRow, _SECRET_ID)
+    row = session.get(ErasureSecret, _SECRET_ID)
     if row is None:
         return []
     return [
-        account for account in accounts if session.get(MarkRow, _make_hash(row.secret, account, group_id))
+        account
+        for account in accounts
+        if session.get(ErasedAccount, _make_hash(row.secret, account, group_id))
     ]
 
 

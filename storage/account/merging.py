@@ -14,41 +14,58 @@ from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.models.members import GroupStatus
 from storage.account import linking
-from storage.account.change_notices import NOTICE
+from storage.account.change_notices import CHANGE_NOTICE
 from storage.account.delivery_log import NOTIFICATION
-from storage.account.linking import CODE, LINKED, PART, LinkCode, LinkedAccount, LinkedRow, PartRow
-from storage.account.notifications import MAILBOX, TOLD
-from storage.account.retention import FORGETTING
-from storage.db.base import make_delete, short_id_in
+from storage.account.linking import (
+    LINK_CODE,
+    LINKED_ACCOUNT,
+    LINKED_PARTICIPANT,
+    LinkCode,
+    LinkedAccount,
+    LinkedAccountRow,
+    LinkedParticipant,
+)
+from storage.account.notifications import NOTIFICATION_SETTINGS, NOTIFIED_ITEM
+from storage.account.retention import RETENTION_COUNTDOWN
+from storage.db.base import make_delete, short_id_column
 from storage.db.session import Session
-from storage.digests.mentions import CALLED
-from storage.engine.sent_emails import QUOTA
-from storage.groups.tables import GROUP, MEMBERSHIP, ONLY_BY_MAIL, AccountRow, MembershipRow, PersonRow
+from storage.digests.mentions import CARD_MENTION
+from storage.engine.sent_emails import INVITATION_QUOTA
+from storage.groups.tables import GROUP, IS_EMAIL_ONLY, MEMBERSHIP, Account, MembershipRow, PersonRow
 from storage.members import people
-from storage.polls.polls import IS_WHOLE, POLL
-from storage.polls.voter_rolls import ROLL
+from storage.polls.polls import IS_TOP_LEVEL, POLL
+from storage.polls.voter_rolls import ROLL_ENTRY
 
-FORGOTTEN = (FORGETTING, MAILBOX, TOLD, CALLED, CODE, NOTICE, NOTIFICATION, QUOTA)
+PER_PERSON_TABLES = (
+    RETENTION_COUNTDOWN,
+    NOTIFICATION_SETTINGS,
+    NOTIFIED_ITEM,
+    CARD_MENTION,
+    LINK_CODE,
+    CHANGE_NOTICE,
+    NOTIFICATION,
+    INVITATION_QUOTA,
+)
 """Personal settings and state. The first person's rows are kept, and the second's are deleted."""
 
 
 @frozen
-class Double:
+class DuplicateMembership:
     """A group of which both people are current members. `membership_id` is the second person's membership."""
 
-    group: str
-    stage: GroupStatus
-    seat_id: int
+    group_name: str
+    group_status: GroupStatus
+    membership_id: int
 
 
-def lock(session: Session, first: int, second: int | None = None) -> None:
+def lock_people(session: Session, first_id: int, second_id: int | None = None) -> None:
     """Lock one or two people and then their groups, in the order of their ids, so that their data cannot change.
 
     SQLite has only one writer and needs no lock.
     """
-    if not session.postgresql:
+    if not session.is_postgresql:
         return
-    ids = [first] if second is None else [first, second]
+    ids = [first_id] if second_id is None else [first_id, second_id]
     persons = select(PersonRow.id).where(col(PersonRow.id).in_(ids)).order_by(col(PersonRow.id))
     session.exec(persons.with_for_update()).all()
     groups = select(MembershipRow.group_id).where(col(MembershipRow.person_id).in_(ids)).distinct()
@@ -56,79 +73,81 @@ def lock(session: Session, first: int, second: int | None = None) -> None:
         people.lock_group(session, group_id)
 
 
-def doubles(session: Session, first: int, second: int) -> list[Double]:
+def list_duplicate_memberships(session: Session, first_id: int, second_id: int) -> list[DuplicateMembership]:
     """List the groups of which both people are current members."""
     kept, duplicate = MEMBERSHIP.alias("kept"), MEMBERSHIP.alias("duplicate")
     query = (
-        sa.select(GROUP.c.name, GROUP.c.stage, duplicate.c.id)
+        sa.select(GROUP.c.name, GROUP.c.status, duplicate.c.id)
         .join_from(duplicate, kept, kept.c.group_id == duplicate.c.group_id)
         .join(GROUP, GROUP.c.id == duplicate.c.group_id)
-        .where(kept.c.person_id == first, kept.c.ended_at.is_(None))
-        .where(duplicate.c.person_id == second, duplicate.c.ended_at.is_(None))
+        .where(kept.c.person_id == first_id, kept.c.ended_at.is_(None))
+        .where(duplicate.c.person_id == second_id, duplicate.c.ended_at.is_(None))
         .order_by(GROUP.c.id)
     )
-    return [Double(*row) for row in session.exec(query).all()]
+    return [DuplicateMembership(*row) for row in session.exec(query).all()]
 
 
-def two_ballots(session: Session, first: int, second: int) -> list[tuple[str, str]]:
+def list_shared_polls(session: Session, first_id: int, second_id: int) -> list[tuple[str, str]]:
     """List the short id and group name of each unfinished poll that has both people on its roll.
 
     The items of a multipart poll are not listed separately.
     """
 
     def is_on_roll(person_id: int) -> sa.Exists:
-        is_own = MEMBERSHIP.c.id == ROLL.c.seat_id, MEMBERSHIP.c.person_id == person_id
-        return sa.exists().where(ROLL.c.poll_id == POLL.c.id, *is_own)
+        is_own = MEMBERSHIP.c.id == ROLL_ENTRY.c.membership_id, MEMBERSHIP.c.person_id == person_id
+        return sa.exists().where(ROLL_ENTRY.c.poll_id == POLL.c.id, *is_own)
 
-    is_unfinished = POLL.c.ended_at.is_(None), IS_WHOLE, GROUP.c.stage != GroupStatus.CLOSED
-    query = sa.select(short_id_in(POLL, "P"), GROUP.c.name).join(GROUP, GROUP.c.id == POLL.c.group_id)
-    statement = query.where(*is_unfinished, is_on_roll(first), is_on_roll(second)).order_by(
+    is_unfinished = POLL.c.ended_at.is_(None), IS_TOP_LEVEL, GROUP.c.status != GroupStatus.CLOSED
+    query = sa.select(short_id_column(POLL, "P"), GROUP.c.name).join(GROUP, GROUP.c.id == POLL.c.group_id)
+    statement = query.where(*is_unfinished, is_on_roll(first_id), is_on_roll(second_id)).order_by(
         GROUP.c.name, POLL.c.number
     )
     return [(short_id, group) for short_id, group in session.exec(statement).all()]
 
 
-def join(
-    session: Session, made: LinkCode, second: int | None, account: AccountRef, name: str, at: datetime
+def link_account(
+    session: Session, code: LinkCode, second_id: int | None, account: AccountRef, name: str, now: datetime
 ) -> None:
     """Give an account, with its person's memberships, to the person who requested a link code.
 
     `second_id` is the account's person, who is deleted, or None if the account is new. `name` is what they were called.
     """
-    first_id, ref = made.person_id, str(account)
+    first_id, ref = code.person_id, str(account)
     preferred = linking.list_accounts(session, first_id)[0]
-    either = col(MembershipRow.person_id).in_([first_id] if second is None else [first_id, second])
-    session.exec(sa.update(MembershipRow).where(either, ONLY_BY_MAIL).values(started_by_email=True))
-    session.add(LinkedRow(account=ref, maker=str(made.account), name=name, at=at))
-    if second is None:
+    either = col(MembershipRow.person_id).in_([first_id] if second_id is None else [first_id, second_id])
+    session.exec(sa.update(MembershipRow).where(either, IS_EMAIL_ONLY).values(started_by_email=True))
+    session.add(LinkedAccountRow(account=ref, issuer=str(code.account), name=name, linked_at=now))
+    if second_id is None:
         people.add_account(session, first_id, account)
     else:
         brought = (
             select(MembershipRow.group_id, MembershipRow.number)
-            .where(MembershipRow.person_id == second)
+            .where(MembershipRow.person_id == second_id)
             .distinct()
         )
         for group_id, number in session.exec(brought).all():
-            session.add(PartRow(account=ref, group_id=group_id, number=number))
+            session.add(LinkedParticipant(account=ref, group_id=group_id, number=number))
         _move_account(session, ref, first_id)
-        _merge_into(session, first_id, second)
+        _merge_into(session, first_id, second_id)
     linking.delete_code(session, first_id)
-    linking.choose_for_messages(session, first_id, preferred)
+    linking.set_preferred_account(session, first_id, preferred)
 
 
-def absorb(session: Session, first: int, second: int) -> None:
+def absorb_person(session: Session, first_id: int, second_id: int) -> None:
     """Give the second person's memberships to the first, and delete the second person with their accounts."""
-    session.exec(sa.delete(AccountRow).where(col(AccountRow.person_id) == second))
-    _merge_into(session, first, second)
+    session.exec(sa.delete(Account).where(col(Account.person_id) == second_id))
+    _merge_into(session, first_id, second_id)
 
 
-def part(session: Session, person_id: int, linked: LinkedAccount, at: datetime) -> int:
+def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now: datetime) -> int:
     """Unlink an account with the memberships that it brought, and return the id of its new person."""
     ref = str(linked.account)
     preferred = linking.list_accounts(session, person_id)[0]
-    new_person_id = people.add_expected(session, linked.name, at)
+    new_person_id = people.add_placeholder_person(session, linked.name, now)
     was_brought = sa.exists().where(
-        PART.c.account == ref, PART.c.group_id == MEMBERSHIP.c.group_id, PART.c.number == MEMBERSHIP.c.number
+        LINKED_PARTICIPANT.c.account == ref,
+        LINKED_PARTICIPANT.c.group_id == MEMBERSHIP.c.group_id,
+        LINKED_PARTICIPANT.c.number == MEMBERSHIP.c.number,
     )
     session.exec(
         sa.update(MembershipRow)
@@ -136,26 +155,26 @@ def part(session: Session, person_id: int, linked: LinkedAccount, at: datetime) 
         .values(person_id=new_person_id)
     )
     _move_account(session, ref, new_person_id)
-    for table in (PART, LINKED, CODE):
+    for table in (LINKED_PARTICIPANT, LINKED_ACCOUNT, LINK_CODE):
         session.exec(make_delete(table).where(table.c.account == ref))
     if preferred == linked.account:
         remaining = linking.list_accounts(session, person_id)
-        linking.choose_for_messages(
-            session, person_id, linked.maker if linked.maker in remaining else remaining[0]
+        linking.set_preferred_account(
+            session, person_id, linked.issuer if linked.issuer in remaining else remaining[0]
         )
     return new_person_id
 
 
-def _merge_into(session: Session, first: int, second: int) -> None:
+def _merge_into(session: Session, first_id: int, second_id: int) -> None:
     """Move the second person's memberships to the first, and delete the second, who must have no account left."""
     session.exec(
-        sa.update(MembershipRow).where(col(MembershipRow.person_id) == second).values(person_id=first)
+        sa.update(MembershipRow).where(col(MembershipRow.person_id) == second_id).values(person_id=first_id)
     )
-    for table in FORGOTTEN:
-        session.exec(make_delete(table).where(table.c.person_id == second))
-    session.exec(sa.delete(PersonRow).where(col(PersonRow.id) == second))
+    for table in PER_PERSON_TABLES:
+        session.exec(make_delete(table).where(table.c.person_id == second_id))
+    session.exec(sa.delete(PersonRow).where(col(PersonRow.id) == second_id))
 
 
 def _move_account(session: Session, ref: str, person_id: int) -> None:
-    account = session.exec(select(AccountRow).where(AccountRow.ref == ref)).one()
-    account.person_id, account.told = person_id, False
+    account = session.exec(select(Account).where(Account.ref == ref)).one()
+    account.person_id, account.is_preferred = person_id, False

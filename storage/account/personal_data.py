@@ -13,15 +13,15 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models import audit_chain
 from storage.account import contributions
-from storage.db.base import metadata, short_id_in
+from storage.db.base import metadata, short_id_column
 from storage.db.session import Session
 from storage.engine.outbox import OUTBOX
-from storage.groups.tables import ACCOUNT, GROUP, HAS_ADDRESS, MEMBERSHIP, PERSON, AccountRow
+from storage.groups.tables import ACCOUNT, GROUP, HAS_ADDRESS, MEMBERSHIP, PERSON, Account
 from storage.polls.ballots import BALLOT, is_withheld
 from storage.polls.polls import POLL
 
 Condition = sa.ColumnElement[bool]
-INTERNAL = frozenset(
+INTERNAL_COLUMNS = frozenset(
     {
         "id",
         "key",
@@ -35,7 +35,7 @@ INTERNAL = frozenset(
     }
 )
 """Columns that are not exported: they identify the row, repeat another column for searching, or are the group's."""
-NAMED = {
+EXPORTED_REFERENCES = {
     "group": "",
     "stakeholder": "",
     "poll": "P",
@@ -49,7 +49,7 @@ NAMED = {
 
 
 @frozen
-class Holding:
+class ExportedRow:
     """One exported row, as JSON. `title` describes such rows to the person."""
 
     table: str
@@ -58,23 +58,23 @@ class Holding:
 
 
 @frozen
-class Part:
+class Participation:
     """A person's current or former participant number in a group. Joining with two accounts gives two."""
 
     group_id: int
-    group: str
+    group_name: str
     number: int
 
 
 # Finding the rows of a person in any table
 
 
-def naming(table: sa.Table) -> list[sa.Column[Any]]:
+def list_person_columns(table: sa.Table) -> list[sa.Column[Any]]:
     """List the marked columns of a table that refer to a person."""
     return [column for column in table.c if "personal" in column.info and _is_reference(column)]
 
 
-def texts(table: sa.Table) -> list[sa.Column[Any]]:
+def list_personal_text_columns(table: sa.Table) -> list[sa.Column[Any]]:
     """List the marked columns of a table that hold personal text."""
     return [column for column in table.c if "personal" in column.info and not _is_reference(column)]
 
@@ -83,19 +83,19 @@ def _is_reference(column: sa.Column[Any]) -> bool:
     return isinstance(column.type, sa.Integer) or column.name == "account"
 
 
-def is_theirs(table: sa.Table, person_id: int) -> Condition:
+def belongs_to_person(table: sa.Table, person_id: int) -> Condition:
     """Return the condition that any marked column of a row refers to a person."""
-    return sa.or_(*(names_them(column, person_id) for column in naming(table)))
+    return sa.or_(*(refers_to_person(column, person_id) for column in list_person_columns(table)))
 
 
-def names_them(column: sa.Column[Any], person_id: int) -> Condition:
+def refers_to_person(column: sa.Column[Any], person_id: int) -> Condition:
     """Return the condition that a column refers to a person: directly, or by a membership, account or number."""
     if column.table is PERSON:
         return column == person_id
     for key in column.foreign_keys:
         if key.column.table is PERSON:
             return column == person_id
-        theirs = column.in_(sa.select(key.column).where(is_theirs(key.column.table, person_id)))
+        theirs = column.in_(sa.select(key.column).where(belongs_to_person(key.column.table, person_id)))
         if key.column.table is MEMBERSHIP and "poll_id" in column.table.primary_key.columns:
             # Votes have no index by membership, which would slow each down. They are found by their polls.
             polls = sa.select(POLL.c.id).join(MEMBERSHIP, MEMBERSHIP.c.group_id == POLL.c.group_id)
@@ -110,12 +110,12 @@ def names_them(column: sa.Column[Any], person_id: int) -> Condition:
     # Here and below, automatic correlation would reach only the directly enclosing query.
     return (
         sa.exists()
-        .where(is_them, membership.c.group_id == _group_of(column.table))
+        .where(is_them, membership.c.group_id == _group_id_column(column.table))
         .correlate_except(membership)
     )
 
 
-def _group_of(table: sa.Table) -> sa.ColumnElement[int]:
+def _group_id_column(table: sa.Table) -> sa.ColumnElement[int]:
     """Return an expression for the group id of a row, or of its parent row."""
     if "group_id" in table.c:
         return table.c.group_id
@@ -128,28 +128,28 @@ def _group_of(table: sa.Table) -> sa.ColumnElement[int]:
 # The person's accounts and groups
 
 
-def accounts(session: Session, person_id: int) -> list[AccountRef]:
+def list_person_accounts(session: Session, person_id: int) -> list[AccountRef]:
     """List a person's accounts, the oldest first."""
-    query = select(AccountRow.ref).where(AccountRow.person_id == person_id).order_by(col(AccountRow.id))
+    query = select(Account.ref).where(Account.person_id == person_id).order_by(col(Account.id))
     return [AccountRef.parse(ref) for ref in session.exec(query).all()]
 
 
-def mailed(session: Session, person_id: int) -> list[int]:
+def list_email_account_ids(session: Session, person_id: int) -> list[int]:
     """List the ids of a person's accounts that have an email address. Only the web adapter can decrypt it."""
-    return list(session.exec(select(AccountRow.id).where(AccountRow.person_id == person_id, HAS_ADDRESS)))
+    return list(session.exec(select(Account.id).where(Account.person_id == person_id, HAS_ADDRESS)))
 
 
-def parts(session: Session, person_id: int) -> list[Part]:
+def list_participations(session: Session, person_id: int) -> list[Participation]:
     """List a person's participant numbers in their current and former groups, by group id."""
     query = sa.select(MEMBERSHIP.c.group_id, GROUP.c.name, MEMBERSHIP.c.number).join(
         GROUP, GROUP.c.id == MEMBERSHIP.c.group_id
     )
     own = query.where(MEMBERSHIP.c.person_id == person_id).distinct()
     statement = own.order_by(MEMBERSHIP.c.group_id, MEMBERSHIP.c.number)
-    return [Part(*row) for row in session.exec(statement).all()]
+    return [Participation(*row) for row in session.exec(statement).all()]
 
 
-def conversation(account: AccountRef) -> str:
+def get_private_address(account: AccountRef) -> str:
     """Return the address of the private conversation with an account."""
     return str(ChannelRef.private(account))
 
@@ -157,31 +157,44 @@ def conversation(account: AccountRef) -> str:
 # Export
 
 
-def all_of(session: Session, person_id: int) -> Iterator[Holding]:
+def export_personal_data(session: Session, person_id: int) -> Iterator[ExportedRow]:
     """Yield everything that is stored about a person, table by table."""
     for table in sorted(metadata.sorted_tables, key=lambda table: table is not PERSON):
-        if columns := naming(table):
+        if columns := list_person_columns(table):
             title = columns[0].info["personal"].title
             for row in session.exec(_select_exported(table, person_id)).mappings().all():
-                yield _holding(table.name, title, dict(row))
-    for participation in parts(session, person_id):
-        for entry in contributions.deeds(session, participation.group_id, participation.number):
-            values = {"group": participation.group, "seq": entry.seq, "at": entry.at, "kind": entry.kind}
+                yield _make_exported_row(table.name, title, dict(row))
+    for participation in list_participations(session, person_id):
+        for entry in contributions.list_participant_entries(
+            session, participation.group_id, participation.number
+        ):
+            values = {
+                "group": participation.group_name,
+                "seq": entry.seq,
+                "at": entry.created_at,
+                "kind": entry.kind,
+            }
             title = Text("what the record says that you did")
-            yield _holding("audit_entry", title, {**values, "subject": entry.subject})
-        for personal_value in contributions.words(session, participation.group_id, participation.number):
-            values = {"group": participation.group, "seq": personal_value.seq, "field": personal_value.field}
+            yield _make_exported_row("audit_entry", title, {**values, "subject": entry.subject})
+        for personal_value in contributions.iter_contributions(
+            session, participation.group_id, participation.number
+        ):
+            values = {
+                "group": participation.group_name,
+                "seq": personal_value.seq,
+                "field": personal_value.field,
+            }
             title = Text("your words beside the record")
-            yield _holding(
+            yield _make_exported_row(
                 "personal_value",
                 title,
                 {**values, "value": personal_value.value, "salt": personal_value.salt},
             )
-    for account in accounts(session, person_id):
+    for account in list_person_accounts(session, person_id):
         query = sa.select(OUTBOX.c.kind, OUTBOX.c.address, OUTBOX.c.state, OUTBOX.c.not_before)
-        query = query.where(OUTBOX.c.address == conversation(account)).order_by(OUTBOX.c.id)
+        query = query.where(OUTBOX.c.address == get_private_address(account)).order_by(OUTBOX.c.id)
         for row in session.exec(query).mappings().all():
-            yield _holding("outbox", Text("private messages to you"), dict(row))
+            yield _make_exported_row("outbox", Text("private messages to you"), dict(row))
 
 
 def _select_exported(table: sa.Table, person_id: int) -> sa.Select[*tuple[Any, ...]]:
@@ -189,26 +202,28 @@ def _select_exported(table: sa.Table, person_id: int) -> sa.Select[*tuple[Any, .
     columns_by_name: dict[str, sa.ColumnElement[Any]] = {}
     for column in table.c:
         target = column.name.removesuffix("_id")
-        if column.name.endswith("_id") and target in NAMED:
-            columns_by_name[target] = _known_as(column, target).label(target)
-        elif not column.foreign_keys and column.name not in INTERNAL:
+        if column.name.endswith("_id") and target in EXPORTED_REFERENCES:
+            columns_by_name[target] = _reference_column(column, target).label(target)
+        elif not column.foreign_keys and column.name not in INTERNAL_COLUMNS:
             columns_by_name[column.name] = column
-    theirs = is_theirs(table, person_id)
+    theirs = belongs_to_person(table, person_id)
     if table is BALLOT:
         theirs &= ~is_withheld(BALLOT)
     return sa.select(*columns_by_name.values()).where(theirs).order_by(*table.primary_key.columns)
 
 
-def _known_as(column: sa.Column[Any], target: str) -> sa.ColumnElement[str]:
+def _reference_column(column: sa.Column[Any], target: str) -> sa.ColumnElement[str]:
     parent = metadata.tables[target].alias()
-    identifier = short_id_in(parent, NAMED[target]) if NAMED[target] else parent.c.name
+    identifier = (
+        short_id_column(parent, EXPORTED_REFERENCES[target]) if EXPORTED_REFERENCES[target] else parent.c.name
+    )
     return sa.select(identifier).where(parent.c.id == column).scalar_subquery()
 
 
-def _holding(table: str, title: Text, row: Mapping[str, Any]) -> Holding:
-    values = {name: _plain(value) for name, value in row.items() if value not in (None, "")}
-    return Holding(table, title, json.dumps(values, ensure_ascii=False))
+def _make_exported_row(table: str, title: Text, row: Mapping[str, Any]) -> ExportedRow:
+    values = {name: _to_json_value(value) for name, value in row.items() if value not in (None, "")}
+    return ExportedRow(table, title, json.dumps(values, ensure_ascii=False))
 
 
-def _plain(value: Any) -> Any:
+def _to_json_value(value: Any) -> Any:
     return audit_chain.format_timestamp(value) if isinstance(value, datetime) else value

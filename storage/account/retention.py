@@ -8,17 +8,17 @@ from sqlmodel import col, select
 
 from bot.i18n import Text
 from bot.models.members import GroupStatus
-from storage.audit import ENTRY
-from storage.db.base import Model, datetime_column, personal_column, table
+from storage.audit import AUDIT_ENTRY
+from storage.db.base import Model, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.groups.tables import GROUP, MEMBERSHIP, PERSON
 
-SWEEP: Final = "privacy sweep"
+SWEEP_JOB: Final = "privacy sweep"
 """The kind of the daily job."""
 
 
-class Forgetting(Model, table=True):
+class RetentionCountdown(Model, table=True):
     """The countdown to a person's erasure, or their request to keep their data."""
 
     __tablename__ = "retention_countdown"
@@ -28,7 +28,7 @@ class Forgetting(Model, table=True):
     )
     is_kept: bool = False
     """Whether they asked, at the time `started_at`, to keep their data."""
-    at: datetime = datetime_column()
+    started_at: datetime = datetime_column()
     """When the warning was planned."""
     is_warned: bool = False
     """Whether the warning was delivered. It is also true if they have no account, and coordinators are notified."""
@@ -37,45 +37,50 @@ class Forgetting(Model, table=True):
     counted_at: datetime = datetime_column()
 
 
-FORGETTING = table(Forgetting)
-WARNED = sa.select(FORGETTING.c.person_id).where(
-    FORGETTING.c.person_id == sa.bindparam("person", type_=sa.Integer), ~FORGETTING.c.is_kept
+RETENTION_COUNTDOWN = get_table(RetentionCountdown)
+INBOX_QUERY = sa.select(RETENTION_COUNTDOWN.c.person_id).where(
+    RETENTION_COUNTDOWN.c.person_id == sa.bindparam("person", type_=sa.Integer),
+    ~RETENTION_COUNTDOWN.c.is_kept,
 )
 """The inbox query for the person's running countdown."""
 
 
-def plan_sweep(session: Session, at: datetime) -> None:
+def schedule_sweep(session: Session, due_at: datetime) -> None:
     """Schedule the next sweep, replacing any other: an earlier start may have had a wrong clock."""
-    outbox.cancel_jobs(session, SWEEP, "all")
-    outbox.schedule_job(session, SWEEP, "all", at)
+    outbox.cancel_jobs(session, SWEEP_JOB, "all")
+    outbox.schedule_job(session, SWEEP_JOB, "all", due_at)
 
 
-def keep(session: Session, forgetting: Forgetting) -> None:
+def save_countdown(session: Session, countdown: RetentionCountdown) -> None:
     """Store a new countdown or request, replacing the person's earlier one."""
-    session.merge(forgetting)
+    session.merge(countdown)
 
 
-def drop(session: Session, person_id: int) -> None:
+def delete_countdown(session: Session, person_id: int) -> None:
     """Delete a person's countdown or request."""
-    session.exec(sa.delete(Forgetting).where(col(Forgetting.person_id) == person_id))
+    session.exec(sa.delete(RetentionCountdown).where(col(RetentionCountdown.person_id) == person_id))
 
 
-def of_person(session: Session, person_id: int) -> Forgetting | None:
+def find_countdown(session: Session, person_id: int) -> RetentionCountdown | None:
     """Return a person's countdown or request."""
-    return session.get(Forgetting, person_id)
+    return session.get(RetentionCountdown, person_id)
 
 
-def under_way(session: Session) -> list[Forgetting]:
+def list_running_countdowns(session: Session) -> list[RetentionCountdown]:
     """List the running countdowns."""
-    return list(session.exec(select(Forgetting).where(~col(Forgetting.is_kept))))
+    return list(session.exec(select(RetentionCountdown).where(~col(RetentionCountdown.is_kept))))
 
 
-def of_group(session: Session, group_id: int, at: datetime) -> list[tuple[int, str]]:
+def list_warned_members(session: Session, group_id: int, started_at: datetime) -> list[tuple[int, str]]:
     """List the person id and name of a group's former members whose warning was planned at a given time."""
     query = (
         sa.select(MEMBERSHIP.c.person_id, MEMBERSHIP.c.name)
-        .join(FORGETTING, FORGETTING.c.person_id == MEMBERSHIP.c.person_id)
-        .where(MEMBERSHIP.c.group_id == group_id, FORGETTING.c.at == at, ~FORGETTING.c.is_kept)
+        .join(RETENTION_COUNTDOWN, RETENTION_COUNTDOWN.c.person_id == MEMBERSHIP.c.person_id)
+        .where(
+            MEMBERSHIP.c.group_id == group_id,
+            RETENTION_COUNTDOWN.c.started_at == started_at,
+            ~RETENTION_COUNTDOWN.c.is_kept,
+        )
     )
     return [(person_id, name) for person_id, name in session.exec(query).all()]
 
@@ -86,19 +91,21 @@ def _select_idle(since: datetime) -> sa.Select[int]:
     Erased people, who have no name, are left out.
     """
     theirs = MEMBERSHIP.c.person_id == PERSON.c.id
-    is_open = (GROUP.c.stage != GroupStatus.CLOSED) | (GROUP.c.last_at > since)
-    left_at = sa.func.coalesce(MEMBERSHIP.c.until, MEMBERSHIP.c.gone_at)
+    is_open = (GROUP.c.status != GroupStatus.CLOSED) | (GROUP.c.last_entry_at > since)
+    left_at = sa.func.coalesce(MEMBERSHIP.c.ended_at, MEMBERSHIP.c.deactivated_at)
     was_in = sa.exists().where(
         theirs, GROUP.c.id == MEMBERSHIP.c.group_id, is_open, left_at.is_(None) | (left_at > since)
     )
     acted = sa.exists().where(
         theirs,
-        ENTRY.c.group_id == MEMBERSHIP.c.group_id,
-        ENTRY.c.by == MEMBERSHIP.c.number,
-        ENTRY.c.at > since,
+        AUDIT_ENTRY.c.group_id == MEMBERSHIP.c.group_id,
+        AUDIT_ENTRY.c.actor == MEMBERSHIP.c.number,
+        AUDIT_ENTRY.c.created_at > since,
     )
     kept = sa.exists().where(
-        FORGETTING.c.person_id == PERSON.c.id, FORGETTING.c.is_kept, FORGETTING.c.at > since
+        RETENTION_COUNTDOWN.c.person_id == PERSON.c.id,
+        RETENTION_COUNTDOWN.c.is_kept,
+        RETENTION_COUNTDOWN.c.started_at > since,
     )
     is_old = PERSON.c.name != "", PERSON.c.created_at <= since
     return sa.select(PERSON.c.id).where(*is_old, ~was_in, ~acted, ~kept)
@@ -109,8 +116,10 @@ def is_idle(session: Session, person_id: int, since: datetime) -> bool:
     return session.scalar(_select_idle(since).where(PERSON.c.id == person_id)) is not None
 
 
-def to_warn(session: Session, since: datetime, most: int) -> list[int]:
+def list_person_ids_to_warn(session: Session, since: datetime, limit: int) -> list[int]:
     """List the ids of up to `limit` people who have been inactive since a given time and have no countdown yet."""
-    has_countdown = sa.exists().where(FORGETTING.c.person_id == PERSON.c.id, ~FORGETTING.c.is_kept)
-    query = _select_idle(since).where(~has_countdown).order_by(PERSON.c.id).limit(most)
+    has_countdown = sa.exists().where(
+        RETENTION_COUNTDOWN.c.person_id == PERSON.c.id, ~RETENTION_COUNTDOWN.c.is_kept
+    )
+    query = _select_idle(since).where(~has_countdown).order_by(PERSON.c.id).limit(limit)
     return list(session.scalars(query))

@@ -7,14 +7,14 @@ from typing import Final
 from sqlmodel import Field, col, select
 
 from bot.addresses import AccountRef
-from storage.db.base import Model, StoredText, datetime_column, table
+from storage.db.base import Model, StoredText, datetime_column, get_table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
 _EVERYONE: Final = "*"
 
 
-class RevocationRow(Model, table=True):
+class Revocation(Model, table=True):
     """Links, and possibly sessions, that were issued up to `revoked_at` are invalid.
 
     `subject` is the hash of an account, because the row must outlive the erasure of that account.
@@ -27,17 +27,19 @@ class RevocationRow(Model, table=True):
     revoked_at: datetime = datetime_column()
 
 
-REVOCATION = table(RevocationRow)
+REVOCATION = get_table(Revocation)
 
 
 def _hash(account: AccountRef) -> str:
     return sha256(str(account).encode()).hexdigest()
 
 
-def revoke(session: Session, account: AccountRef, now: datetime, *, includes_sessions: bool = True) -> None:
+def revoke_account(
+    session: Session, account: AccountRef, now: datetime, *, includes_sessions: bool = True
+) -> None:
     """End the links of an account, and by default its sessions and calendar subscriptions."""
     session.exec(
-        upsert(session, RevocationRow),
+        upsert(session, Revocation),
         params={"subject": _hash(account), "includes_sessions": includes_sessions, "revoked_at": now},
     )
 
@@ -45,7 +47,7 @@ def revoke(session: Session, account: AccountRef, now: datetime, *, includes_ses
 def revoke_all(session: Session, now: datetime) -> None:
     """End all links, sessions and calendar subscriptions on this server."""
     session.exec(
-        upsert(session, RevocationRow),
+        upsert(session, Revocation),
         params={"subject": _EVERYONE, "includes_sessions": True, "revoked_at": now},
     )
 
@@ -53,7 +55,7 @@ def revoke_all(session: Session, now: datetime) -> None:
 def find_revoked_at(session: Session, account: AccountRef, *, is_link: bool) -> datetime | None:
     """Return the time up to which the links, or else the sessions, of an account are revoked."""
     subjects = _hash(account), _EVERYONE
-    query = select(RevocationRow.revoked_at).where(col(RevocationRow.subject).in_(subjects))
+    query = select(Revocation.revoked_at).where(col(Revocation.subject).in_(subjects))
     if not is_link:
-        query = query.where(RevocationRow.includes_sessions)
-    return session.exec(query.order_by(col(RevocationRow.revoked_at).desc()).limit(1)).first()
+        query = query.where(Revocation.includes_sessions)
+    return session.exec(query.order_by(col(Revocation.revoked_at).desc()).limit(1)).first()

@@ -8,11 +8,11 @@ from sqlmodel import Field, col, select
 from sqlmodel.sql.expression import SelectOfScalar
 
 from bot.i18n import Text
-from storage.db.base import Model, StoredText, datetime_column, personal_column, table
+from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.polls.polls import POLL
-from storage.polls.voter_rolls import roll_id
+from storage.polls.voter_rolls import select_roll_poll_id
 
 
 class StoredCharter(Model, table=True):
@@ -53,8 +53,8 @@ class PollCharterRow(Model, table=True):
     """Whether its rules bind the poll. They do not bind a non-binding poll with its own method."""
 
 
-CHARTER = table(StoredCharter)
-POLL_CHARTER = table(PollCharterRow)
+CHARTER = get_table(StoredCharter)
+POLL_CHARTER = get_table(PollCharterRow)
 
 
 class PollCharter(NamedTuple):
@@ -71,7 +71,7 @@ def _select_adopted(group_id: int | sa.BindParameter[int]) -> SelectOfScalar[Sto
     return select(StoredCharter).where(StoredCharter.group_id == group_id, is_adopted)
 
 
-def history(session: Session, group_id: int) -> list[StoredCharter]:
+def list_adopted(session: Session, group_id: int) -> list[StoredCharter]:
     """List a group's adopted charters, oldest first."""
     return list(session.exec(_select_adopted(group_id).order_by(col(StoredCharter.version))))
 
@@ -84,26 +84,26 @@ def get_current(session: Session, group_id: int) -> StoredCharter:
     return session.exec(_IN_FORCE, params={"group_id": group_id}).one()
 
 
-def find_in_force_at(session: Session, group_id: int, at: datetime) -> StoredCharter | None:
+def find_in_force_at(session: Session, group_id: int, as_of: datetime) -> StoredCharter | None:
     """Return the charter that was in force at a time, or None if the group did not exist."""
-    query = _select_adopted(group_id).where(col(StoredCharter.adopted_at) <= at)
+    query = _select_adopted(group_id).where(col(StoredCharter.adopted_at) <= as_of)
     return session.exec(query.order_by(col(StoredCharter.version).desc()).limit(1)).first()
 
 
-def by_key(session: Session, key: str) -> StoredCharter | None:
+def find_by_key(session: Session, key: str) -> StoredCharter | None:
     """Return the charter with this key, adopted or not, or None."""
     return session.exec(select(StoredCharter).where(StoredCharter.key == key)).first()
 
 
-def begin(
-    session: Session, key: str, group_id: int, preset: str, overrides: str, rules: str, at: datetime
+def add_first_charter(
+    session: Session, key: str, group_id: int, preset: str, overrides: str, rules: str, now: datetime
 ) -> None:
     """Store the first charter of a new group, as proposed by its founder."""
-    propose(session, key, group_id, preset, overrides, rules, 1, at)
-    adopt(session, key, 1, at)
+    propose_charter(session, key, group_id, preset, overrides, rules, 1, now)
+    adopt_charter(session, key, 1, now)
 
 
-def propose(
+def propose_charter(
     session: Session,
     key: str,
     group_id: int,
@@ -111,7 +111,7 @@ def propose(
     overrides: str,
     rules: str,
     proposer: int,
-    at: datetime,
+    now: datetime,
 ) -> None:
     """Store a charter that has not been adopted yet."""
     session.add(
@@ -122,21 +122,21 @@ def propose(
             overrides=overrides,
             rules=rules,
             proposer=proposer,
-            proposed_at=at,
+            proposed_at=now,
         )
     )
 
 
-def adopt(session: Session, key: str, version: int, at: datetime) -> None:
+def adopt_charter(session: Session, key: str, version: int, now: datetime) -> None:
     """Put the proposed charter with this key into force as a new version."""
     charter = session.exec(select(StoredCharter).where(StoredCharter.key == key)).one()
-    charter.version, charter.adopted_at = version, at
+    charter.version, charter.adopted_at = version, now
 
 
 # Polls and their charters
 
 
-def open_under(session: Session, poll_id: int, charter_id: int, kind: str, *, applies: bool) -> None:
+def set_poll_charter(session: Session, poll_id: int, charter_id: int, kind: str, *, applies: bool) -> None:
     """Set the charter of a poll.
 
     A later call replaces an earlier one, because a scheduled poll follows the charter that is in force when it
@@ -151,11 +151,11 @@ def open_under(session: Session, poll_id: int, charter_id: int, kind: str, *, ap
 _OF_POLL = (
     sa.select(CHARTER.c.version, CHARTER.c.rules, POLL_CHARTER.c.kind, POLL_CHARTER.c.applies)
     .join(CHARTER, CHARTER.c.id == POLL_CHARTER.c.charter_id)
-    .where(POLL_CHARTER.c.poll_id == roll_id(sa.bindparam("poll_id")))
+    .where(POLL_CHARTER.c.poll_id == select_roll_poll_id(sa.bindparam("poll_id")))
 )
 
 
-def of_poll(session: Session, poll_id: int) -> PollCharter:
+def get_poll_charter(session: Session, poll_id: int) -> PollCharter:
     """Return the charter of a poll. An item has the charter of its multipart poll."""
     return PollCharter(*session.exec(_OF_POLL, params={"poll_id": poll_id}).one())
 

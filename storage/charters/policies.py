@@ -9,7 +9,7 @@ from sqlmodel import Field, col, select
 
 from bot.i18n import Text
 from storage.audit import personal_text_column
-from storage.db.base import Model, StoredText, datetime_column, personal_column, table
+from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine import outbox
@@ -20,14 +20,14 @@ from storage.groups.tables import (
     MEMBERSHIP,
     GroupRow,
     MembershipRow,
-    in_own_groups,
+    select_in_own_groups,
 )
 
-YEARLY: Final = "words yearly"
+YEARLY_JOB: Final = "words yearly"
 """The job that fires when a member's statement is a year old. Its subject is "group/participant"."""
 
 
-class OwnTexts(NamedTuple):
+class ParticipationPolicy(NamedTuple):
     """A snapshot of the three texts, which Undo keeps. Each may be empty."""
 
     terms: str
@@ -35,10 +35,10 @@ class OwnTexts(NamedTuple):
     member_question: str
 
 
-def of_group(session: Session, group_id: int) -> OwnTexts:
+def get_policy(session: Session, group_id: int) -> ParticipationPolicy:
     """Return a group's participation policy."""
     query = select(GroupRow.terms, GroupRow.proposal_question, GroupRow.member_question)
-    return OwnTexts(*session.exec(query.where(GroupRow.id == group_id)).one())
+    return ParticipationPolicy(*session.exec(query.where(GroupRow.id == group_id)).one())
 
 
 # For each proposal
@@ -64,31 +64,33 @@ class ProposalAnswer(NamedTuple):
     """Empty if there is no answer, or it was erased."""
 
 
-ANSWER = table(ProposalAnswerRow)
+PROPOSAL_ANSWER = get_table(ProposalAnswerRow)
 
 
-def ask_proposal(session: Session, group_id: int, poll_id: int, question: str) -> None:
+def add_proposal_question(session: Session, group_id: int, poll_id: int, question: str) -> None:
     """Attach the group's question to a new poll."""
     session.add(ProposalAnswerRow(poll_id=poll_id, group_id=group_id, question=question, seq=0))
 
 
-def of_poll(session: Session, poll_id: int) -> ProposalAnswer | None:
+def find_proposal_answer(session: Session, poll_id: int) -> ProposalAnswer | None:
     """Return the question and answer of a poll, or None if the group had no question when it was posted."""
-    text = personal_text_column(ANSWER.c.group_id, ANSWER.c.seq, "text")
-    query = sa.select(ANSWER.c.question, ANSWER.c.seq, text).where(ANSWER.c.poll_id == poll_id)
+    text = personal_text_column(PROPOSAL_ANSWER.c.group_id, PROPOSAL_ANSWER.c.seq, "text")
+    query = sa.select(PROPOSAL_ANSWER.c.question, PROPOSAL_ANSWER.c.seq, text).where(
+        PROPOSAL_ANSWER.c.poll_id == poll_id
+    )
     row = session.exec(query).first()
     return ProposalAnswer(*row) if row else None
 
 
-def answer_proposal(session: Session, poll_id: int, entry: int) -> None:
+def set_proposal_answer(session: Session, poll_id: int, audit_seq: int) -> None:
     """Record the audit entry that holds the answer about a poll."""
-    session.get_one(ProposalAnswerRow, poll_id).seq = entry
+    session.get_one(ProposalAnswerRow, poll_id).seq = audit_seq
 
 
 # For each member
 
 
-class AskedMemberRow(Model, table=True):
+class StatementRequestRow(Model, table=True):
     """An open request to a member to make or confirm their statement of interest."""
 
     __tablename__ = "statement_request"
@@ -98,7 +100,7 @@ class AskedMemberRow(Model, table=True):
     since: datetime = datetime_column()
 
 
-class AskedMember(NamedTuple):
+class StatementRequest(NamedTuple):
     """An open request to a member, with the group's question."""
 
     group_id: int
@@ -107,35 +109,42 @@ class AskedMember(NamedTuple):
     question: str
 
 
-ASKED = table(AskedMemberRow)
-WAITING = in_own_groups(ASKED, ASKED.c.participant == MEMBERSHIP.c.number)
+STATEMENT_REQUEST = get_table(StatementRequestRow)
+INBOX_QUERY = select_in_own_groups(STATEMENT_REQUEST, STATEMENT_REQUEST.c.participant == MEMBERSHIP.c.number)
 """The inbox query for the person's open requests."""
 
 
-def ask_member(session: Session, group_id: int, participant: int, at: datetime) -> None:
+def request_statement(session: Session, group_id: int, participant: int, now: datetime) -> None:
     """Ask a member for their statement, replacing any open request."""
-    request = {"group_id": group_id, "participant": participant, "since": at}
-    session.exec(upsert(session, AskedMemberRow), params=request)
+    request = {"group_id": group_id, "participant": participant, "since": now}
+    session.exec(upsert(session, StatementRequestRow), params=request)
 
 
-def is_asked(session: Session, group_id: int, participant: int) -> bool:
+def has_statement_request(session: Session, group_id: int, participant: int) -> bool:
     """Return whether a member has an open request."""
-    return session.get(AskedMemberRow, (group_id, participant)) is not None
+    return session.get(StatementRequestRow, (group_id, participant)) is not None
 
 
-def of_person(session: Session, person_id: int) -> list[AskedMember]:
+def list_statement_requests(session: Session, person_id: int) -> list[StatementRequest]:
     """List a person's open requests in the groups in which they are active."""
-    is_addressee = (MEMBERSHIP.c.group_id == ASKED.c.group_id) & (MEMBERSHIP.c.number == ASKED.c.participant)
+    is_addressee = (MEMBERSHIP.c.group_id == STATEMENT_REQUEST.c.group_id) & (
+        MEMBERSHIP.c.number == STATEMENT_REQUEST.c.participant
+    )
     query = (
-        sa.select(ASKED.c.group_id, ASKED.c.participant, ASKED.c.since, GROUP.c.member_question)
-        .join_from(MEMBERSHIP, ASKED, is_addressee)
-        .join(GROUP, GROUP.c.id == ASKED.c.group_id)
+        sa.select(
+            STATEMENT_REQUEST.c.group_id,
+            STATEMENT_REQUEST.c.participant,
+            STATEMENT_REQUEST.c.since,
+            GROUP.c.member_question,
+        )
+        .join_from(MEMBERSHIP, STATEMENT_REQUEST, is_addressee)
+        .join(GROUP, GROUP.c.id == STATEMENT_REQUEST.c.group_id)
         .where(MEMBERSHIP.c.person_id == person_id, IS_ACTIVE)
     )
-    return [AskedMember(*row) for row in session.exec(query).all()]
+    return [StatementRequest(*row) for row in session.exec(query).all()]
 
 
-def members(session: Session, group_id: int) -> list[tuple[int, int]]:
+def list_member_ids(session: Session, group_id: int) -> list[tuple[int, int]]:
     """List the participant number and person id of each current member."""
     query = select(MembershipRow.number, MembershipRow.person_id).where(
         MembershipRow.group_id == group_id, IS_CURRENT
@@ -143,14 +152,14 @@ def members(session: Session, group_id: int) -> list[tuple[int, int]]:
     return [(number, person_id) for number, person_id in session.exec(query).all()]
 
 
-def member_answered(session: Session, group_id: int, participant: int, at: datetime) -> None:
+def close_statement_request(session: Session, group_id: int, participant: int, now: datetime) -> None:
     """Close a member's open request, and ask again in a year."""
-    own = col(AskedMemberRow.group_id) == group_id, col(AskedMemberRow.participant) == participant
-    session.exec(sa.delete(AskedMemberRow).where(*own))
-    ask_in_a_year(session, group_id, participant, at)
+    own = col(StatementRequestRow.group_id) == group_id, col(StatementRequestRow.participant) == participant
+    session.exec(sa.delete(StatementRequestRow).where(*own))
+    schedule_yearly_request(session, group_id, participant, now)
 
 
-def ask_in_a_year(session: Session, group_id: int, participant: int, at: datetime) -> None:
+def schedule_yearly_request(session: Session, group_id: int, participant: int, now: datetime) -> None:
     """Schedule the next request to a member for a year after a given time."""
-    outbox.cancel_jobs(session, YEARLY, f"{group_id}/{participant}")
-    outbox.schedule_job(session, YEARLY, f"{group_id}/{participant}", at + relativedelta(years=1))
+    outbox.cancel_jobs(session, YEARLY_JOB, f"{group_id}/{participant}")
+    outbox.schedule_job(session, YEARLY_JOB, f"{group_id}/{participant}", now + relativedelta(years=1))

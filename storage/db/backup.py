@@ -8,14 +8,16 @@ from datetime import datetime
 from pathlib import Path
 
 from storage.db import restore_check
-from storage.db.database import PRIVATE, Database, as_trouble
+from storage.db.database import PRIVATE_FILE_MODE, Database, translate_errors
 from storage.db.errors import StorageError, StorageErrorKind
 
-SECRETS = ("poll_secret", "secret_ballot")
+SECRET_TABLES = ("poll_secret", "secret_ballot")
 """The tables with the keys and ballots of open secret polls."""
 
 
-def copy(database: Database, to: Path, at: datetime, *, secrets: bool = False) -> int:
+def create_backup(
+    database: Database, destination: Path, now: datetime, *, include_secrets: bool = False
+) -> int:
     """Copy the database to a file that only its owner can read, and return the number of groups in it.
 
     Args:
@@ -37,21 +39,21 @@ def copy(database: Database, to: Path, at: datetime, *, secrets: bool = False) -
         raise StorageError(
             StorageErrorKind.UNREACHABLE, f"There is no database at {path}, so there is nothing to copy."
         )
-    partial_file = to.with_name(f"{to.name}.part")
+    partial_file = destination.with_name(f"{destination.name}.part")
     partial_file.unlink(missing_ok=True)
-    partial_file.touch(PRIVATE)
+    partial_file.touch(PRIVATE_FILE_MODE)
     try:
         with (
-            as_trouble(),
+            translate_errors(),
             closing(sqlite3.connect(path, timeout=5)) as source,
             closing(sqlite3.connect(partial_file, isolation_level=None)) as target,
         ):
             source.backup(target)
             target.execute("PRAGMA journal_mode=DELETE")  # A backup must be a single file.
-            restore_check.mark(target, at)
-            if not secrets:
+            restore_check.mark_backup(target, now)
+            if not include_secrets:
                 target.execute("PRAGMA secure_delete=ON")
-                for table in SECRETS:
+                for table in SECRET_TABLES:
                     target.execute(f"DELETE FROM {table}")  # noqa: S608 - the table name is a constant
             check_result = target.execute("PRAGMA quick_check(1)").fetchone()[0]
             if check_result != "ok":
@@ -59,7 +61,7 @@ def copy(database: Database, to: Path, at: datetime, *, secrets: bool = False) -
                     StorageErrorKind.DAMAGED, f"The copy is not whole, so it was thrown away: {check_result}"
                 )
             (group_count,) = target.execute('SELECT count(*) FROM "group"').fetchone()
-        partial_file.replace(to)
+        partial_file.replace(destination)
     finally:
         partial_file.unlink(missing_ok=True)
     return int(group_count)

@@ -14,25 +14,25 @@ import sqlalchemy as sa
 from sqlalchemy.engine import make_url
 from sqlalchemy.exc import ArgumentError, NoSuchModuleError
 
-from storage.db.errors import StorageError, StorageErrorKind, hide_values, trouble_of
+from storage.db.errors import StorageError, StorageErrorKind, hide_values, to_storage_error
 
-MIGRATIONS = Path(__file__).parents[1] / "migrations" / "versions"
-_VERSION = re.compile(r"[0-9]{4}")
-_VERSION_TABLE = """CREATE TABLE alembic_version (
+MIGRATIONS_DIR = Path(__file__).parents[1] / "migrations" / "versions"
+_VERSION_PATTERN = re.compile(r"[0-9]{4}")
+_CREATE_VERSION_TABLE = """CREATE TABLE alembic_version (
     version_num VARCHAR(32) NOT NULL, CONSTRAINT alembic_version_pkc PRIMARY KEY (version_num)
 )"""
 """The table as Alembic creates it."""
-OLDEST_SQLITE = (3, 35, 0)
+MIN_SQLITE_VERSION = (3, 35, 0)
 """The first version with RETURNING."""
-_STATEMENTS = 1000
+_STATEMENT_CACHE_SIZE = 1000
 """More than the number of statements in this package. The drivers' default is about a hundred."""
-_SCHEMA_LOCK = 0x436F6E76
+_SCHEMA_LOCK_ID = 0x436F6E76
 """The key of the advisory lock for schema changes on PostgreSQL."""
 
 
-def head_version() -> str:
+def get_head_version() -> str:
     """Return the newest schema version, which is the number of the last migration."""
-    return max(path.name.partition("_")[0] for path in MIGRATIONS.glob("[0-9]*.py"))
+    return max(path.name.partition("_")[0] for path in MIGRATIONS_DIR.glob("[0-9]*.py"))
 
 
 class Database:
@@ -42,9 +42,9 @@ class Database:
         StorageError: The URL has another form, or SQLite is too old.
     """
 
-    patience = 5.0
+    busy_timeout_seconds = 5.0
     """How long SQLite waits while another program has locked the file."""
-    folder = Path()
+    sidecar_dir = Path()
     """The directory for the sidecar files of a PostgreSQL database. It is the working directory."""
 
     def __init__(self, url: str) -> None:
@@ -63,8 +63,8 @@ class Database:
                 "The database URL cannot be read. Write sqlite:///FILE or postgresql+psycopg://USER@HOST/NAME.",
             ) from error
         self.dialect = self.engine.dialect
-        self.sqlite = self.dialect.name == "sqlite"
-        if self.sqlite and sqlite3.sqlite_version_info < OLDEST_SQLITE:
+        self.is_sqlite = self.dialect.name == "sqlite"
+        if self.is_sqlite and sqlite3.sqlite_version_info < MIN_SQLITE_VERSION:
             raise StorageError(
                 StorageErrorKind.UNREACHABLE,
                 f"SQLite {sqlite3.sqlite_version} is too old. Use a Python that brings 3.35 or newer.",
@@ -75,13 +75,13 @@ class Database:
     @property
     def path(self) -> Path | None:
         """The file of an SQLite database, or None for PostgreSQL."""
-        return Path(self.url.database) if self.sqlite and self.url.database else None
+        return Path(self.url.database) if self.is_sqlite and self.url.database else None
 
-    def beside(self, end: str) -> Path:
+    def get_sidecar_path(self, suffix: str) -> Path:
         """Return the path of the file with this suffix that accompanies the database."""
         if self.path is not None:
-            return self.path.with_name(self.path.name + end)
-        return self.folder / f"{self.url.database}.db{end}"
+            return self.path.with_name(self.path.name + suffix)
+        return self.sidecar_dir / f"{self.url.database}.db{suffix}"
 
     def connect(self, *, writes: bool) -> Any:
         """Open a driver connection without automatic transactions.
@@ -91,12 +91,12 @@ class Database:
         Raises:
             StorageError: The database cannot be opened.
         """
-        with as_trouble():
-            if not self.sqlite:
+        with translate_errors():
+            if not self.is_sqlite:
                 arguments, options = self.dialect.create_connect_args(self.url)
                 connection: Any = self.dialect.connect(*arguments, **options)
                 # Prepare at the first use.
-                connection.prepare_threshold, connection.prepared_max = 0, _STATEMENTS
+                connection.prepare_threshold, connection.prepared_max = 0, _STATEMENT_CACHE_SIZE
                 if not writes:
                     self.dialect.set_isolation_level(connection, "REPEATABLE READ")
                     connection.read_only = True
@@ -107,8 +107,8 @@ class Database:
                 path,
                 isolation_level=None,
                 check_same_thread=False,
-                timeout=self.patience,
-                cached_statements=_STATEMENTS,
+                timeout=self.busy_timeout_seconds,
+                cached_statements=_STATEMENT_CACHE_SIZE,
             )
             for pragma in (
                 "journal_mode=WAL",
@@ -121,18 +121,18 @@ class Database:
                 connection.execute("PRAGMA query_only=ON")
             return connection
 
-    def session_engine(self, *, writes: bool) -> sa.Engine:
+    def get_session_engine(self, *, writes: bool) -> sa.Engine:
         """Return the engine of the store's writer, or of its readers. Each thread keeps one connection."""
         if writes not in self._engines:
             self._engines[writes] = _create_engine(
                 self.url,
                 creator=lambda: self.connect(writes=writes),
-                query_cache_size=_STATEMENTS,
+                query_cache_size=_STATEMENT_CACHE_SIZE,
                 execution_options={"preserve_rowcount": True},
             )
         return self._engines[writes]
 
-    def take(self) -> None:
+    def acquire_lock(self) -> None:
         """Lock an SQLite file against a second instance until `release_lock`, and make it private.
 
         Raises:
@@ -140,27 +140,27 @@ class Database:
         """
         if self.path is None:
             return
-        self._lock = _locked(self.path.resolve())
-        _keep_private(self.path)
+        self._lock = _lock_file(self.path.resolve())
+        _restrict_permissions(self.path)
 
-    def release(self) -> None:
+    def release_lock(self) -> None:
         """Release the file lock, if it is held."""
         if self._lock is not None:
             self._lock.close()
             self._lock = None
 
-    def version(self) -> str | None:
+    def read_version(self) -> str | None:
         """Return the schema version, or None for an empty database.
 
         Raises:
             StorageError: The database cannot be read, or belongs to another program.
         """
-        with as_trouble(), self.engine.connect() as connection:
+        with translate_errors(), self.engine.connect() as connection:
             tables = set(sa.inspect(connection).get_table_names())
             if "alembic_version" in tables:
                 version = connection.execute(sa.text("SELECT version_num FROM alembic_version")).scalar()
                 # Other programs use this table, too, with other version numbers.
-                if _VERSION.fullmatch(str(version)):
+                if _VERSION_PATTERN.fullmatch(str(version)):
                     return str(version)
         if tables:
             raise StorageError(
@@ -169,17 +169,17 @@ class Database:
             )
         return None
 
-    def prepare(self) -> None:
+    def ensure_schema(self) -> None:
         """Create the tables in an empty database, or check that an existing schema is current.
 
         Raises:
             StorageError: The database cannot be used, or has another version.
         """
-        version, head = self.version(), head_version()
+        version, head = self.read_version(), get_head_version()
         if version is None:
-            self._create(head)
+            self._create_schema(head)
         elif version > head:
-            raise newer(version)
+            raise make_newer_schema_error(version)
         elif version < head:
             raise StorageError(
                 StorageErrorKind.OLDER,
@@ -187,7 +187,7 @@ class Database:
                 " Bring it to ours with: convenor migrate",
             )
 
-    def add_outside_tables(self) -> None:
+    def create_plugin_tables(self) -> None:
         """Create any missing tables that plugins declare. The migrations do not cover them.
 
         Raises:
@@ -195,13 +195,13 @@ class Database:
         """
         from storage.db.registry import metadata
 
-        with self.schema_change() as connection:
+        with self.begin_schema_change() as connection:
             metadata.create_all(
                 connection, [table for table in metadata.sorted_tables if not table.info["is_ours"]]
             )
 
     @contextmanager
-    def schema_change(self) -> Iterator[sa.Connection]:
+    def begin_schema_change(self) -> Iterator[sa.Connection]:
         """Open a transaction for schema changes, which one instance at a time can hold.
 
         On SQLite, foreign keys are off. Otherwise rebuilding a table would delete the rows that refer to it.
@@ -210,24 +210,24 @@ class Database:
             StorageError: The database cannot be written to.
         """
         engine = _create_engine(self.url)
-        if self.sqlite:
-            sa.event.listen(engine, "connect", _by_hand)
+        if self.is_sqlite:
+            sa.event.listen(engine, "connect", _configure_for_schema_change)
             sa.event.listen(engine, "begin", lambda connection: connection.exec_driver_sql("BEGIN IMMEDIATE"))
-        with as_trouble(), engine.begin() as connection:
-            if not self.sqlite:
-                connection.execute(sa.text("SELECT pg_advisory_xact_lock(:lock)"), {"lock": _SCHEMA_LOCK})
+        with translate_errors(), engine.begin() as connection:
+            if not self.is_sqlite:
+                connection.execute(sa.text("SELECT pg_advisory_xact_lock(:lock)"), {"lock": _SCHEMA_LOCK_ID})
             yield connection
 
-    def _create(self, version: str) -> None:
-        from storage.db.registry import metadata, share_conditions
+    def _create_schema(self, version: str) -> None:
+        from storage.db.registry import copy_index_conditions, metadata
 
-        if not self.sqlite:
-            share_conditions()
-        with self.schema_change() as connection:
+        if not self.is_sqlite:
+            copy_index_conditions()
+        with self.begin_schema_change() as connection:
             if sa.inspect(connection).has_table("alembic_version"):
                 return  # Another instance has just created it.
             metadata.create_all(connection, checkfirst=False)
-            connection.execute(sa.text(_VERSION_TABLE))
+            connection.execute(sa.text(_CREATE_VERSION_TABLE))
             connection.execute(sa.text("INSERT INTO alembic_version VALUES (:version)"), {"version": version})
 
 
@@ -238,45 +238,45 @@ def _create_engine(url: sa.URL, **options: Any) -> sa.Engine:
     return engine
 
 
-def newer(version: str) -> StorageError:
+def make_newer_schema_error(version: str) -> StorageError:
     """Build the error for a database whose schema is newer than this program."""
     return StorageError(
         StorageErrorKind.NEWER,
-        f"This database was made by a newer Convenor (its version is {version}, ours is {head_version()})."
+        f"This database was made by a newer Convenor (its version is {version}, ours is {get_head_version()})."
         " Update Convenor, or use a copy of the database from before.",
     )
 
 
-def _by_hand(connection: sqlite3.Connection, _record: object) -> None:
+def _configure_for_schema_change(connection: sqlite3.Connection, _record: object) -> None:
     """Turn off foreign keys, and the driver's commit at each schema change."""
     connection.isolation_level = None
     connection.execute("PRAGMA foreign_keys=OFF")
 
 
 @contextmanager
-def as_trouble() -> Iterator[None]:
+def translate_errors() -> Iterator[None]:
     """Raise `StorageError` in place of the driver errors that an operator can fix."""
     try:
         yield
     except Exception as error:
-        if storage_error := trouble_of(error):
+        if storage_error := to_storage_error(error):
             raise storage_error from error
         raise
 
 
-PRIVATE = 0o600
+PRIVATE_FILE_MODE = 0o600
 """Only the owner may read what people voted and wrote."""
 
 
-def _keep_private(path: Path) -> None:
+def _restrict_permissions(path: Path) -> None:
     """Make the database files private. SQLite gives new ones the permissions of the main file."""
-    path.touch(PRIVATE)
+    path.touch(PRIVATE_FILE_MODE)
     for file in (path, *(path.with_name(path.name + suffix) for suffix in ("-wal", "-shm", ".lock"))):
         if file.exists() and file.stat().st_mode & 0o077:
-            file.chmod(PRIVATE)
+            file.chmod(PRIVATE_FILE_MODE)
 
 
-def _locked(path: Path) -> IO[str]:
+def _lock_file(path: Path) -> IO[str]:
     """Lock a file beside the database. The operating system releases it if the process dies."""
     import fcntl
 

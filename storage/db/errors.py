@@ -34,10 +34,10 @@ class StorageError(UnavailableError):
     def __init__(self, kind: StorageErrorKind, message: str) -> None:
         super().__init__(message)
         self.kind = kind
-        self.told = _UNWRITTEN.get(kind)
+        self.user_message = _USER_MESSAGES.get(kind)
 
 
-_UNWRITTEN = {
+_USER_MESSAGES = {
     StorageErrorKind.FULL: Text(
         "I could not save this, because the disk is full. What was saved before is safe. Please try again later."
     ),
@@ -50,7 +50,7 @@ _UNWRITTEN = {
 }
 """What users are told when the database can be read but not written to."""
 
-_SIGNS = (
+_KNOWN_ERRORS = (
     (
         ("database is locked", "database table is locked"),
         StorageErrorKind.LOCKED,
@@ -84,17 +84,17 @@ _SIGNS = (
 )
 
 
-def trouble_of(fault: BaseException) -> StorageError | None:
+def to_storage_error(error: BaseException) -> StorageError | None:
     """Return the `StorageError` for a driver's exception, or None unless an operator can fix its cause."""
-    fault = _unwrapped(fault)
-    module = type(fault).__module__.partition(".")[0]
+    error = _unwrap(error)
+    module = type(error).__module__.partition(".")[0]
     if module not in ("sqlite3", "psycopg", "sqlalchemy"):
         return None
-    text = str(fault).lower()
-    for fragments, kind, message in _SIGNS:
+    text = str(error).lower()
+    for fragments, kind, message in _KNOWN_ERRORS:
         if any(fragment in text for fragment in fragments):
             return StorageError(kind, message)
-    if module == "psycopg" and type(fault).__name__ in (
+    if module == "psycopg" and type(error).__name__ in (
         "OperationalError",
         "AdminShutdown",
         "ConnectionTimeout",
@@ -106,29 +106,29 @@ def trouble_of(fault: BaseException) -> StorageError | None:
     return None
 
 
-def _unwrapped(fault: BaseException) -> BaseException:
+def _unwrap(error: BaseException) -> BaseException:
     """Return the driver's own exception, if SQLAlchemy has wrapped one."""
-    return (fault.orig or fault) if isinstance(fault, DBAPIError) else fault
+    return (error.orig or error) if isinstance(error, DBAPIError) else error
 
 
-def of_driver(fault: BaseException) -> bool:
+def is_postgresql_error(error: BaseException) -> bool:
     """Return whether an exception comes from the PostgreSQL driver."""
-    return type(_unwrapped(fault)).__module__.startswith("psycopg")
+    return type(_unwrap(error)).__module__.startswith("psycopg")
 
 
-def try_again(fault: BaseException) -> bool:
+def is_retryable(error: BaseException) -> bool:
     """Return whether repeating the transaction may succeed.
 
     It may after a serialisation failure, a deadlock or a lost connection, and if another instance was first to insert
     the same row or has deleted a row that this transaction changes.
     """
-    if isinstance(fault, StaleDataError):
+    if isinstance(error, StaleDataError):
         return True
-    fault = _unwrapped(fault)
-    state = getattr(fault, "sqlstate", None)
-    return of_driver(fault) and (
+    error = _unwrap(error)
+    state = getattr(error, "sqlstate", None)
+    return is_postgresql_error(error) and (
         state in ("40001", "40P01", "57P01", "23505")
-        or (state is None and type(fault).__name__ in ("OperationalError", "InterfaceError"))
+        or (state is None and type(error).__name__ in ("OperationalError", "InterfaceError"))
     )
 
 

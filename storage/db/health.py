@@ -16,24 +16,24 @@ from bot.addresses import ChannelRef
 from bot.models import audit_chain
 from bot.models.members import GroupStatus
 from bot.ports import CheckResult
-from storage.audit import ENTRY
+from storage.audit import AUDIT_ENTRY
 from storage.db import restore_check
 from storage.db.base import metadata
-from storage.db.database import Database, as_trouble, head_version
+from storage.db.database import Database, get_head_version, translate_errors
 from storage.db.errors import StorageError, StorageErrorKind
-from storage.db.restore_check import last_moment
+from storage.db.restore_check import find_last_entry_time
 from storage.engine import vault
 from storage.engine.outages import OUTAGE
 from storage.engine.outbox import OUTBOX, OutboxState
 from storage.groups.tables import CHANNEL, GROUP, IS_COORDINATOR, MEMBERSHIP
 
-ROOM = 100 * 2**20
-SLACK = timedelta(minutes=2)
-READ_AT_ONCE = 1000
-_MEETS = GROUP.c.stage != GroupStatus.CLOSED.value
+MIN_FREE_BYTES = 100 * 2**20
+MAX_CLOCK_SKEW = timedelta(minutes=2)
+BATCH_SIZE = 1000
+_IS_NOT_CLOSED = GROUP.c.status != GroupStatus.CLOSED.value
 
 
-def findings(database: Database, now: datetime) -> Iterator[CheckResult]:
+def check_database(database: Database, now: datetime) -> Iterator[CheckResult]:
     """Yield the result of each check. It stops early if the database cannot be read."""
     path = database.path
     if path is not None:
@@ -44,50 +44,54 @@ def findings(database: Database, now: datetime) -> Iterator[CheckResult]:
                 "Make it, or set CONVENOR_DATABASE_URL.",
             )
             return
-        yield _room(database)
+        yield _check_disk_space(database)
         if not path.exists():
             yield CheckResult("database", f"{path} will be made at the first start")
             return
     try:
-        version, head = database.version(), head_version()
+        version, head = database.read_version(), get_head_version()
         if version is None:
             yield CheckResult("database", "empty; its tables will be made at the first start")
             return
-        yield _version(version, head)
-        if database.sqlite:
-            yield from _file(database)
+        yield _check_version(version, head)
+        if database.is_sqlite:
+            yield from _check_sqlite_file(database)
         if version == head:
-            if (since := restore_check.lost_since(database)) is not None:
+            if (since := restore_check.find_backup_time(database)) is not None:
                 yield CheckResult(
-                    "copy", f"this is a copy of {restore_check.named(since)}", "Run: convenor restore"
+                    "copy", f"this is a copy of {restore_check.format_utc(since)}", "Run: convenor restore"
                 )
-            yield from _contents(database, now)
+            yield from _check_contents(database, now)
     except StorageError as error:
         yield CheckResult("database", "cannot be used", str(error))
 
 
-def homes(database: Database, platform: str) -> list[ChannelRef]:
+def list_group_channels(database: Database, platform: str) -> list[ChannelRef]:
     """List the channels of all open groups on a platform. The list is empty if the database cannot be read."""
-    query = sa.select(CHANNEL.c.channel).join(GROUP, GROUP.c.id == CHANNEL.c.group_id)
-    query = query.where(CHANNEL.c.channel.like(f"{platform}:%"), _MEETS).order_by(CHANNEL.c.channel)
-    return [ChannelRef.parse(address) for (address,) in _read(database, query)]
+    query = sa.select(CHANNEL.c.address).join(GROUP, GROUP.c.id == CHANNEL.c.group_id)
+    query = query.where(CHANNEL.c.address.like(f"{platform}:%"), _IS_NOT_CLOSED).order_by(CHANNEL.c.address)
+    return [ChannelRef.parse(address) for (address,) in _fetch_if_readable(database, query)]
 
 
-def coordinators(database: Database) -> list[tuple[str, int]]:
+def list_coordinator_counts(database: Database) -> list[tuple[str, int]]:
     """List each open group's name and number of coordinators. The list is empty if the database cannot be read."""
     coordinator_count = (
         sa.select(sa.func.count())
         .select_from(MEMBERSHIP)
         .where(MEMBERSHIP.c.group_id == GROUP.c.id, IS_COORDINATOR)
     )
-    query = sa.select(GROUP.c.name, coordinator_count.scalar_subquery()).where(_MEETS).order_by(GROUP.c.name)
-    return [(name, count) for name, count in _read(database, query)]
+    query = (
+        sa.select(GROUP.c.name, coordinator_count.scalar_subquery())
+        .where(_IS_NOT_CLOSED)
+        .order_by(GROUP.c.name)
+    )
+    return [(name, count) for name, count in _fetch_if_readable(database, query)]
 
 
-def secret_key(database: Database, secret: str | None) -> Iterator[CheckResult]:
+def check_secret_key(database: Database, secret: str | None) -> Iterator[CheckResult]:
     """Yield whether CONVENOR_SECRET_KEY decrypts all values in the vault, or nothing if there are none."""
-    encrypted = sa.select(vault.VAULT.c.value).where(~vault.VAULT.c.space.startswith(vault.PLAIN))
-    values = [value for (value,) in _read(database, encrypted)]
+    encrypted = sa.select(vault.VAULT.c.value).where(~vault.VAULT.c.namespace.startswith(vault.PLAIN_PREFIX))
+    values = [value for (value,) in _fetch_if_readable(database, encrypted)]
     if unreadable := vault.count_unreadable(values, secret):
         yield CheckResult(
             "secret key",
@@ -98,28 +102,28 @@ def secret_key(database: Database, secret: str | None) -> Iterator[CheckResult]:
         yield CheckResult("secret key", "it opens all stored addresses and tokens")
 
 
-def _read(database: Database, query: sa.Executable) -> Sequence[Sequence[Any]]:
+def _fetch_if_readable(database: Database, query: sa.Executable) -> Sequence[Sequence[Any]]:
     if database.path is not None and not database.path.exists():
         return []
     try:
-        if database.version() != head_version():
+        if database.read_version() != get_head_version():
             return []
-        with as_trouble(), database.engine.connect() as connection:
+        with translate_errors(), database.engine.connect() as connection:
             return connection.execute(query).all()
     except StorageError:
         return []
 
 
-def _room(database: Database) -> CheckResult:
+def _check_disk_space(database: Database) -> CheckResult:
     assert database.path is not None
     free = shutil.disk_usage(database.path.parent).free
     space = f"{free // 2**20:,} MiB are free"
     return CheckResult(
-        "disk", space, "" if free >= ROOM else "Free some space: 100 MiB are the least to run with."
+        "disk", space, "" if free >= MIN_FREE_BYTES else "Free some space: 100 MiB are the least to run with."
     )
 
 
-def _version(version: str, head: str) -> CheckResult:
+def _check_version(version: str, head: str) -> CheckResult:
     difference = f"its version is {version}, ours is {head}"
     if version < head:
         return CheckResult("version", difference, "Run: convenor migrate")
@@ -130,27 +134,27 @@ def _version(version: str, head: str) -> CheckResult:
     return CheckResult("version", f"{version}, which is ours")
 
 
-def _file(database: Database) -> Iterator[CheckResult]:
+def _check_sqlite_file(database: Database) -> Iterator[CheckResult]:
     try:
-        database.take()
+        database.acquire_lock()
     except StorageError as error:
         if error.kind is not StorageErrorKind.IN_USE:
             raise
         yield CheckResult("lock", "a Convenor is running on this database")
     else:
-        database.release()
+        database.release_lock()
         yield CheckResult("lock", "no Convenor is running on this database")
-    with closing(database.connect(writes=True)) as connection, as_trouble():
+    with closing(database.connect(writes=True)) as connection, translate_errors():
         mode = connection.execute("PRAGMA journal_mode").fetchone()[0]
         yield CheckResult(
             "journal",
             f"write-ahead log ({mode})" if mode == "wal" else f"no write-ahead log is possible here ({mode})",
             "" if mode == "wal" else "Keep the database on a disk of this machine, not on a network share.",
         )
-        yield _quick(connection)
+        yield _check_integrity(connection)
 
 
-def _quick(connection: sqlite3.Connection) -> CheckResult:
+def _check_integrity(connection: sqlite3.Connection) -> CheckResult:
     problems = [row[0] for row in connection.execute("PRAGMA quick_check(3)") if row[0] != "ok"]
     dangling = connection.execute("PRAGMA foreign_key_check").fetchall()
     if problems or dangling:
@@ -161,31 +165,31 @@ def _quick(connection: sqlite3.Connection) -> CheckResult:
     return CheckResult("contents", "every page and every reference is whole")
 
 
-def _contents(database: Database, now: datetime) -> Iterator[CheckResult]:
+def _check_contents(database: Database, now: datetime) -> Iterator[CheckResult]:
     """Check the tables, the time of the last audit entry, the outbox and each group's audit log."""
-    if missing := _lacking(database):
+    if missing := _list_missing_columns(database):
         yield CheckResult(
             "tables",
             f"this version misses {', '.join(missing[:3])}",
             "Use the Convenor that made this database, or restore a copy.",
         )
         return
-    last = last_moment(database)
-    if last is not None and last > now + SLACK:
+    last = find_last_entry_time(database)
+    if last is not None and last > now + MAX_CLOCK_SKEW:
         yield CheckResult(
             "clock",
             f"the last entry was written at {last:%Y-%m-%d %H:%M} UTC, which is still to come",
             "Set this machine's clock. If time was tried out here with /time, start with another database.",
         )
-    with as_trouble(), database.engine.connect() as connection:
-        yield from _messages(connection)
-        yield from _records(connection)
+    with translate_errors(), database.engine.connect() as connection:
+        yield from _check_outbox(connection)
+        yield from _check_audit_logs(connection)
 
 
-def _messages(connection: sa.Connection) -> Iterator[CheckResult]:
+def _check_outbox(connection: sa.Connection) -> Iterator[CheckResult]:
     """Report outages, and the numbers of queued messages and dead letters."""
     for address_prefix, since, reason in connection.execute(
-        sa.select(OUTAGE.c.place, OUTAGE.c.since, OUTAGE.c.why)
+        sa.select(OUTAGE.c.address_prefix, OUTAGE.c.started_at, OUTAGE.c.reason)
     ):
         yield CheckResult(
             address_prefix.rstrip(":/"),
@@ -196,7 +200,7 @@ def _messages(connection: sa.Connection) -> Iterator[CheckResult]:
     counts: dict[str, int] = {row.state: row[1] for row in connection.execute(states)}
     queued, dead_letters = (
         counts.get(OutboxState.PENDING, 0) + counts.get(OutboxState.SENDING, 0),
-        counts.get(OutboxState.PARKED, 0),
+        counts.get(OutboxState.DEAD_LETTER, 0),
     )
     remedy = (
         "The coordinators of these groups see why in /inbox, and can post them again." if dead_letters else ""
@@ -204,11 +208,11 @@ def _messages(connection: sa.Connection) -> Iterator[CheckResult]:
     yield CheckResult("messages", f"{queued} wait, {dead_letters} could not be posted", remedy)
 
 
-def _lacking(database: Database) -> list[str]:
+def _list_missing_columns(database: Database) -> list[str]:
     """List the missing tables, and the missing columns as "table.column"."""
     import storage.db.registry  # noqa: F401 - registers the tables of all features
 
-    with as_trouble(), database.engine.connect() as connection:
+    with translate_errors(), database.engine.connect() as connection:
         inspector = sa.inspect(connection)
         existing = {
             name: {column["name"] for column in inspector.get_columns(name)}
@@ -223,16 +227,23 @@ def _lacking(database: Database) -> list[str]:
     return list(dict.fromkeys(missing))
 
 
-def _records(connection: sa.Connection) -> Iterator[CheckResult]:
+def _check_audit_logs(connection: sa.Connection) -> Iterator[CheckResult]:
     """Verify each group's audit log. All entries are read in one query, because there may be thousands of groups."""
-    entries = connection.execution_options(yield_per=READ_AT_ONCE).execute(
-        sa.select(GROUP.c.id, GROUP.c.name, GROUP.c.seq, GROUP.c.hash, ENTRY.c.body, ENTRY.c.hash)
-        .outerjoin(ENTRY, ENTRY.c.group_id == GROUP.c.id)
-        .order_by(GROUP.c.id, ENTRY.c.seq)
+    entries = connection.execution_options(yield_per=BATCH_SIZE).execute(
+        sa.select(
+            GROUP.c.id,
+            GROUP.c.name,
+            GROUP.c.audit_seq,
+            GROUP.c.audit_hash,
+            AUDIT_ENTRY.c.body,
+            AUDIT_ENTRY.c.hash,
+        )
+        .outerjoin(AUDIT_ENTRY, AUDIT_ENTRY.c.group_id == GROUP.c.id)
+        .order_by(GROUP.c.id, AUDIT_ENTRY.c.seq)
     )
     valid_groups = entry_count = 0
     for (_, name, seq, head), rows in groupby(entries, key=lambda row: tuple(row[:4])):
-        result = audit_chain.verify((body, digest) for *_, body, digest in rows if body is not None)
+        result = audit_chain.verify_chain((body, digest) for *_, body, digest in rows if body is not None)
         if isinstance(result, audit_chain.ValidChain) and (result.count, result.head) == (
             seq,
             head or audit_chain.GENESIS_HASH,

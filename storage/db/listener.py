@@ -20,11 +20,11 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-_LONGEST_PAUSE = 30.0
+_MAX_RETRY_SECONDS = 30.0
 """The longest delay between attempts to reconnect, which equals the interval of the sweep."""
 
 
-class Listener:
+class NotificationListener:
     """A thread that waits for notifications and calls `callback` in the event loop.
 
     The argument is the process id of the sender's backend, or None if notifications may have been missed.
@@ -32,23 +32,23 @@ class Listener:
     """
 
     def __init__(
-        self, database: Database, loop: asyncio.AbstractEventLoop, hear: Callable[[int | None], None]
+        self, database: Database, loop: asyncio.AbstractEventLoop, callback: Callable[[int | None], None]
     ) -> None:
         self._database = database
         self._loop = loop
-        self._hear = hear
-        self._ending, self._end = socket.socketpair()
-        self._thread = threading.Thread(target=self._serve, name="listener", daemon=True)
+        self._callback = callback
+        self._stop_receiver, self._stop_sender = socket.socketpair()
+        self._thread = threading.Thread(target=self._run, name="listener", daemon=True)
         self._thread.start()
 
     def close(self) -> None:
         """Stop the thread and wait for it to end."""
-        self._end.send(b".")
+        self._stop_sender.send(b".")
         self._thread.join()
-        self._end.close()
-        self._ending.close()
+        self._stop_sender.close()
+        self._stop_receiver.close()
 
-    def _serve(self) -> None:
+    def _run(self) -> None:
         import psycopg
 
         delay = 1.0
@@ -60,29 +60,29 @@ class Listener:
                     connection.autocommit = True
                     connection.execute("LISTEN convenor")
                     if not is_first:
-                        self._tell(None)
+                        self._notify(None)
                     is_first, delay = False, 1.0
-                    self._attend(connection)
+                    self._forward_notifications(connection)
                     return
                 finally:
                     connection.close()
             except (StorageError, psycopg.Error, OSError) as error:
                 log.warning("not listening: %s", error, extra={"action": "listener_lost"})
-            if select.select([self._ending], [], [], delay)[0]:
+            if select.select([self._stop_receiver], [], [], delay)[0]:
                 return
-            delay = min(2 * delay, _LONGEST_PAUSE)
+            delay = min(2 * delay, _MAX_RETRY_SECONDS)
 
-    def _attend(self, connection: Any) -> None:
+    def _forward_notifications(self, connection: Any) -> None:
         """Forward notifications until the thread is told to stop. A broken connection raises an error."""
         while True:
-            ready, _, _ = select.select([connection, self._ending], [], [])
-            if self._ending in ready:
+            ready, _, _ = select.select([connection, self._stop_receiver], [], [])
+            if self._stop_receiver in ready:
                 return
             for pid in {notification.pid for notification in connection.notifies(timeout=0)}:
-                self._tell(pid)
+                self._notify(pid)
 
-    def _tell(self, by: int | None) -> None:
+    def _notify(self, backend_pid: int | None) -> None:
         try:
-            self._loop.call_soon_threadsafe(self._hear, by)
+            self._loop.call_soon_threadsafe(self._callback, backend_pid)
         except RuntimeError:  # The event loop is closed.
             log.debug("nobody listens", extra={"action": "listener_alone"})

@@ -12,68 +12,68 @@ from typing import TYPE_CHECKING
 import sqlalchemy as sa
 
 from bot.frozen import frozen
-from storage.db.backup import copy
-from storage.db.database import MIGRATIONS, Database, head_version, newer
+from storage.db.backup import create_backup
+from storage.db.database import MIGRATIONS_DIR, Database, get_head_version, make_newer_schema_error
 from storage.db.errors import StorageError, StorageErrorKind
 
 if TYPE_CHECKING:
     from alembic.config import Config
 
-FIRST = "0028"
+OLDEST_VERSION = "0028"
 """The oldest schema version that can be migrated."""
-_ANEW = "_alembic_tmp_"
+_TEMP_TABLE_PREFIX = "_alembic_tmp_"
 """The prefix of a table that Alembic is rebuilding."""
 
 
 @frozen
-class Migrated:
+class MigrationResult:
     """The versions before and after a migration, and its backup.
 
     `before` is None for an empty database. `backup` is None if nothing changed, and on PostgreSQL.
     """
 
     before: str | None
-    now: str
+    after: str
     backup: Path | None = None
 
 
-def migrate(database: Database, at: datetime) -> Migrated:
+def migrate_database(database: Database, now: datetime) -> MigrationResult:
     """Back up a database and migrate it to the current version. The caller must hold its file lock.
 
     Raises:
         StorageError: The database is too old or too new, or the migration failed. Nothing has changed.
     """
-    before, head = database.version(), head_version()
+    before, head = database.read_version(), get_head_version()
     if before is not None and before > head:
-        raise newer(before)
-    if before is not None and before < FIRST:
+        raise make_newer_schema_error(before)
+    if before is not None and before < OLDEST_VERSION:
         raise StorageError(
             StorageErrorKind.OLDER,
             f"This database is from before the first release (its version is {before}), and cannot be migrated."
             " Start with a new database.",
         )
     if before is None:
-        database.prepare()
+        database.ensure_schema()
     if before in (None, head):
-        return Migrated(before, head)
-    backup = back_up(database, at)
-    upgrade(database, at=at)
-    return Migrated(before, head, backup)
+        return MigrationResult(before, head)
+    backup = create_migration_backup(database, now)
+    upgrade_schema(database, now=now)
+    return MigrationResult(before, head, backup)
 
 
-def back_up(database: Database, at: datetime) -> Path | None:
+def create_migration_backup(database: Database, now: datetime) -> Path | None:
     """Copy an SQLite database to a file beside it, and return the path. Return None for PostgreSQL."""
     path = database.path
     if path is None:
         return None
-    destination = _unused(
-        path.with_name(f"{path.stem}-{database.version()}-{at:%Y%m%d-%H%M%S}.backup{path.suffix}")
+    destination = _make_unique_path(
+        path.with_name(f"{path.stem}-{database.read_version()}-{now:%Y%m%d-%H%M%S}.backup{path.suffix}")
     )
-    copy(database, destination, at, secrets=True)
+    create_backup(database, destination, now, include_secrets=True)
     return destination
 
 
-def _unused(path: Path) -> Path:
+def _make_unique_path(path: Path) -> Path:
     number = 1
     while path.exists():
         number += 1
@@ -81,7 +81,7 @@ def _unused(path: Path) -> Path:
     return path
 
 
-def upgrade(database: Database, to: str = "head", at: datetime | None = None) -> None:
+def upgrade_schema(database: Database, revision: str = "head", now: datetime | None = None) -> None:
     """Run the migrations up to a revision in one transaction.
 
     Migrations can read `now` from the attribute "at" of their configuration.
@@ -91,11 +91,11 @@ def upgrade(database: Database, to: str = "head", at: datetime | None = None) ->
     """
     from alembic import command
 
-    with database.schema_change() as connection:
-        config = configured(connection)
-        config.attributes["at"] = at
-        command.upgrade(config, to)
-        if database.sqlite and (dangling := connection.execute(sa.text("PRAGMA foreign_key_check")).all()):
+    with database.begin_schema_change() as connection:
+        config = make_alembic_config(connection)
+        config.attributes["at"] = now
+        command.upgrade(config, revision)
+        if database.is_sqlite and (dangling := connection.execute(sa.text("PRAGMA foreign_key_check")).all()):
             tables = ", ".join(sorted({row[0] for row in dangling}))
             raise StorageError(
                 StorageErrorKind.DAMAGED,
@@ -105,9 +105,9 @@ def upgrade(database: Database, to: str = "head", at: datetime | None = None) ->
 
 
 @sa.event.listens_for(sa.Table, "before_create")
-def _keep_counting(table: sa.Table, connection: sa.Connection, **_options: object) -> None:
+def _preserve_autoincrement(table: sa.Table, connection: sa.Connection, **_options: object) -> None:
     """Keep AUTOINCREMENT and its counter when Alembic rebuilds an SQLite table, so that ids are never reused."""
-    old = table.name.removeprefix(_ANEW)
+    old = table.name.removeprefix(_TEMP_TABLE_PREFIX)
     if old == table.name or connection.dialect.name != "sqlite":
         return
     definition = connection.execute(
@@ -122,12 +122,12 @@ def _keep_counting(table: sa.Table, connection: sa.Connection, **_options: objec
         )
 
 
-def configured(connection: sa.Connection) -> Config:
+def make_alembic_config(connection: sa.Connection) -> Config:
     """Build Alembic's configuration for running on an open connection."""
     from alembic.config import Config
 
     config = Config()
-    config.set_main_option("script_location", str(MIGRATIONS.parent).replace("%", "%%"))
+    config.set_main_option("script_location", str(MIGRATIONS_DIR.parent).replace("%", "%%"))
     config.set_main_option("path_separator", "os")
     config.set_main_option("file_template", "%%(rev)s_%%(slug)s")
     config.attributes["connection"] = connection

@@ -10,7 +10,7 @@ from typing import Final, TypeVar
 
 V = TypeVar("V")
 
-_OWN: Final = str.maketrans(
+_ASCII_FALLBACKS: Final = str.maketrans(
     {
         "ł": "l",
         "ø": "o",
@@ -47,10 +47,10 @@ def normalize_name(name: str) -> str:
         for character in decomposed
         if not unicodedata.combining(character) and unicodedata.category(character) != "Cf"
     )
-    return " ".join("".join(visible).translate(_OWN).split())
+    return " ".join("".join(visible).translate(_ASCII_FALLBACKS).split())
 
 
-def has_words(text: str, words: str) -> bool:
+def contains_words(text: str, words: str) -> bool:
     """Return whether a text contains each of the words, in any order. `words` must be normalized."""
     normalized = normalize_name(text)
     return all(word in normalized for word in words.split())
@@ -60,7 +60,7 @@ _DIGITS_AS_LETTERS: Final = str.maketrans("01|", "oll")
 _BRACKETS: Final = re.compile(r"[(\[{<].*?[)\]}>]|[(\[{<].*")
 
 
-def in_brackets(name: str) -> list[str]:
+def list_bracketed_parts(name: str) -> list[str]:
     """List the parts of a name that are in brackets, including the brackets."""
     return re.findall(_BRACKETS, unicodedata.normalize("NFKC", name))
 
@@ -99,8 +99,8 @@ def _replace_confusable(character: str) -> str:
 
 
 def filter_matches(
-    things: Iterable[V], typed: str, suits: Callable[[V], bool], text: Callable[[V], str]
+    items: Iterable[V], query: str, predicate: Callable[[V], bool], get_text: Callable[[V], str]
 ) -> list[V]:
     """List the items that satisfy `predicate` and whose text contains `query`, ignoring case and accents."""
-    normalized = normalize_name(typed)
-    return [item for item in things if normalized in normalize_name(text(item)) and suits(item)]
+    normalized = normalize_name(query)
+    return [item for item in items if normalized in normalize_name(get_text(item)) and predicate(item)]

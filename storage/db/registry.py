@@ -8,14 +8,14 @@ from pkgutil import walk_packages
 import storage
 from storage.db.base import metadata
 
-__all__ = ["metadata", "share_conditions"]
+__all__ = ["copy_index_conditions", "metadata"]
 
 for _module in walk_packages(storage.__path__, "storage."):
     if not _module.name.startswith("storage.migrations"):  # Alembic runs those.
         import_module(_module.name)
 
 
-def share_conditions() -> None:
+def copy_index_conditions() -> None:
     """Copy the conditions of partial indexes from SQLite to PostgreSQL.
 
     If each index declared `postgresql_where`, SQLAlchemy's PostgreSQL dialect would be imported at every start.

@@ -13,113 +13,118 @@ from typing import TYPE_CHECKING
 
 import sqlalchemy as sa
 
-from storage.audit import ENTRY, RESTORED
-from storage.db.database import PRIVATE, as_trouble
+from storage.audit import AUDIT_ENTRY, RESTORED_KIND
+from storage.db.database import PRIVATE_FILE_MODE, translate_errors
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.groups.tables import GROUP
 
 if TYPE_CHECKING:
     from storage.db.database import Database
 
-NEWEST = ".newest"
+CHECKPOINT_SUFFIX = ".newest"
 """The suffix of the checkpoint file. Its one line is `entry GROUP SEQ HASH TIME`, or `copy TIME` during a restore."""
-NOTED, COPY = "entry", "copy"
-LENGTH = 160
+ENTRY_TAG, BACKUP_TAG = "entry", "copy"
+LINE_LENGTH = 160
 """The line is padded to this length, because it is overwritten in place."""
-_UNIT = timedelta(minutes=1)
+_MARK_RESOLUTION = timedelta(minutes=1)
 """The mark is the user version in the header of an SQLite file, which has 31 bits."""
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
-def mark(copy: sqlite3.Connection, at: datetime) -> None:
+def mark_backup(backup: sqlite3.Connection, now: datetime) -> None:
     """Mark a backup with the time at which it was made. A backup of a backup keeps the first mark."""
-    if not copy.execute("PRAGMA user_version").fetchone()[0]:
-        copy.execute(f"PRAGMA user_version = {(at - _EPOCH) // _UNIT}")
+    if not backup.execute("PRAGMA user_version").fetchone()[0]:
+        backup.execute(f"PRAGMA user_version = {(now - _EPOCH) // _MARK_RESOLUTION}")
 
 
-def lost_since(database: Database) -> datetime | None:
+def find_backup_time(database: Database) -> datetime | None:
     """Return the time after which data is missing, or None if the database appears to be up to date.
 
     Raises:
         StorageError: The database cannot be read.
     """
-    line = line_beside(database)
-    if line[:1] == [COPY]:
+    line = read_checkpoint(database)
+    if line[:1] == [BACKUP_TAG]:
         return datetime.fromisoformat(line[1])
-    if marked_at := _marked(database):
+    if marked_at := _read_backup_mark(database):
         return marked_at
-    if line[:1] != [NOTED]:
+    if line[:1] != [ENTRY_TAG]:
         return None
     _, group_id, seq, head, created_at = line
-    in_group = ENTRY.c.group_id == int(group_id)
-    entry = sa.select(ENTRY.c.hash).where(in_group, ENTRY.c.seq == int(seq))
+    in_group = AUDIT_ENTRY.c.group_id == int(group_id)
+    entry = sa.select(AUDIT_ENTRY.c.hash).where(in_group, AUDIT_ENTRY.c.seq == int(seq))
     # Another instance may have restored it since.
-    restored = sa.select(ENTRY.c.at).where(in_group, ENTRY.c.kind == RESTORED).order_by(ENTRY.c.seq.desc())
-    with as_trouble(), database.engine.connect() as connection:
+    restored = (
+        sa.select(AUDIT_ENTRY.c.created_at)
+        .where(in_group, AUDIT_ENTRY.c.kind == RESTORED_KIND)
+        .order_by(AUDIT_ENTRY.c.seq.desc())
+    )
+    with translate_errors(), database.engine.connect() as connection:
         restored_at = connection.scalar(restored.limit(1))
         if connection.scalar(entry) == head or (
             restored_at is not None and restored_at > datetime.fromisoformat(created_at)
         ):
             return None
-    return last_moment(database)  # None if the database was started afresh.
+    return find_last_entry_time(database)  # None if the database was started afresh.
 
 
-def last_moment(database: Database) -> datetime | None:
+def find_last_entry_time(database: Database) -> datetime | None:
     """Return the time of the newest audit entry of any group, or None if there are no groups."""
-    with as_trouble(), database.engine.connect() as connection:
-        times = connection.execute(sa.select(GROUP.c.last_at)).scalars()
+    with translate_errors(), database.engine.connect() as connection:
+        times = connection.execute(sa.select(GROUP.c.last_entry_at)).scalars()
         return max(times, default=None)
 
 
-def refuse(database: Database) -> None:
+def require_not_backup(database: Database) -> None:
     """Check that the database is not a backup that has yet to be restored.
 
     Raises:
         StorageError: It is one.
     """
-    since = lost_since(database)
+    since = find_backup_time(database)
     if since is not None:
         raise StorageError(
-            StorageErrorKind.COPY, f"This is a copy of {named(since)}. To go on from it: convenor restore"
+            StorageErrorKind.COPY,
+            f"This is a copy of {format_utc(since)}. To go on from it: convenor restore",
         )
 
 
-def named(at: datetime) -> str:
+def format_utc(time: datetime) -> str:
     """Format a time for operators: `Tue 1 Dec 2026, 14:00 UTC`."""
-    at = at.astimezone(UTC)
-    return f"{at:%a} {at.day} {at:%b %Y, %H:%M} UTC"
+    time = time.astimezone(UTC)
+    return f"{time:%a} {time.day} {time:%b %Y, %H:%M} UTC"
 
 
-def line_beside(database: Database) -> list[str]:
+def read_checkpoint(database: Database) -> list[str]:
     """Return the words of the checkpoint file, or an empty list if it is missing or unreadable."""
     try:
-        return database.beside(NEWEST).read_text(encoding="ascii").split()
+        return database.get_sidecar_path(CHECKPOINT_SUFFIX).read_text(encoding="ascii").split()
     except (OSError, ValueError):
         return []
 
 
-def _marked(database: Database) -> datetime | None:
+def _read_backup_mark(database: Database) -> datetime | None:
     if database.path is None or not database.path.exists():
         return None
-    with as_trouble(), closing(database.connect(writes=False)) as connection:
+    with translate_errors(), closing(database.connect(writes=False)) as connection:
         minutes = connection.execute("PRAGMA user_version").fetchone()[0]
-    return _EPOCH + minutes * _UNIT if minutes else None
+    return _EPOCH + minutes * _MARK_RESOLUTION if minutes else None
 
 
 # Restoring
 
 
-def begin(database: Database, since: datetime) -> None:
+def begin_restore(database: Database, since: datetime) -> None:
     """Mark the database as a backup until `finish_restore`, even if the process dies meanwhile."""
-    file = database.beside(NEWEST)
-    file.touch(PRIVATE)
-    file.write_text(f"{COPY} {since.isoformat()}".ljust(LENGTH), encoding="ascii")
+    file = database.get_sidecar_path(CHECKPOINT_SUFFIX)
+    file.touch(PRIVATE_FILE_MODE)
+    file.write_text(f"{BACKUP_TAG} {since.isoformat()}".ljust(LINE_LENGTH), encoding="ascii")
 
 
-def settle(database: Database) -> None:
+def finish_restore(database: Database) -> None:
     """Remove the backup mark and the checkpoint file."""
     if database.path is not None:
-        with as_trouble(), closing(database.connect(writes=True)) as connection:
+        with translate_errors(), closing(database.connect(writes=True)) as connection:
             connection.execute("PRAGMA user_version = 0")
     with suppress(FileNotFoundError):
-        database.beside(NEWEST).unlink()
+        database.get_sidecar_path(CHECKPOINT_SUFFIX).unlink()

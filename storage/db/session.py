@@ -33,31 +33,31 @@ class Session(sqlmodel.Session):
         self.writes = writes
         self.capabilities = capabilities or CapabilityRegistry()
         """What each platform has declared that it can do."""
-        self.postgresql = connection.dialect.name == "postgresql"
-        self.shared: dict[object, Any] = {}
+        self.is_postgresql = connection.dialect.name == "postgresql"
+        self.batch_state: dict[object, Any] = {}
         """State that is kept between the commands of one batch, such as the head of each audit log."""
-        self.heads_read: dict[int, tuple[int, str, datetime]] = {}
+        self.audit_heads: dict[int, tuple[int, str, datetime]] = {}
         """By group id, the number, hash and time of the last audit entry, as read under the group's lock."""
-        self.promised = False
+        self.wakes_scheduler = False
         """Whether a job or a message was queued."""
-        self.posts: list[QueuedMessage] = []
+        self.queued_messages: list[QueuedMessage] = []
         """The new messages of this transaction."""
         self.after_commit: list[Callable[[], None]] = []
         """Called once the transaction has committed, for example to log what it did."""
         self.changes_secrets = False
         """Whether a secret poll opened or ended. Deleted secrets must then be removed from the database files too."""
-        self._wrote = False
+        self._has_written = False
         self._deferred: dict[sa.Insert, list[Mapping[str, Any]]] = defaultdict(list)
-        self._at_end: dict[object, Callable[[], None]] = {}
+        self._deferred_calls: dict[object, Callable[[], None]] = {}
 
     @property
-    def wrote(self) -> bool:
+    def has_written(self) -> bool:
         """Whether the current command has written, or changed a row that is not flushed yet."""
-        return self._wrote or bool(self.new or self.dirty or self.deleted)
+        return self._has_written or bool(self.new or self.dirty or self.deleted)
 
-    def next_command(self) -> None:
+    def start_command(self) -> None:
         """Detach the rows of the previous command, which may have returned them. Flush first."""
-        self._wrote = False
+        self._has_written = False
         if self.identity_map:
             self.expunge_all()
 
@@ -67,7 +67,7 @@ class Session(sqlmodel.Session):
         SQLAlchemy calls this before each statement, and without a statement before a flush.
         """
         if mapper is not None if clause is None else clause.is_dml:
-            self._wrote = True
+            self._has_written = True
         return self._connection
 
     if TYPE_CHECKING:  # SQLModel's annotations know its own `select` only, which ends at four columns.
@@ -94,18 +94,18 @@ class Session(sqlmodel.Session):
 
         No query sees it until then, or until `write_deferred` is called.
         """
-        self._wrote = True
+        self._has_written = True
         self._deferred[statement].append(values)
 
-    def at_end(self, key: object, write: Callable[[], None]) -> None:
+    def defer_call(self, key: object, write: Callable[[], None]) -> None:
         """Call `write` once at the end of the batch. The last one given for a key counts."""
-        self._wrote = True
-        self._at_end[key] = write
+        self._has_written = True
+        self._deferred_calls[key] = write
 
     def write_deferred(self) -> None:
         """Write what `defer` and `defer_call` have put off. The store calls it before each commit."""
-        while self._at_end:
-            self._at_end.pop(next(iter(self._at_end)))()
+        while self._deferred_calls:
+            self._deferred_calls.pop(next(iter(self._deferred_calls)))()
         for statement, rows in self._deferred.items():
             self.exec(statement, params=rows)
         self._deferred.clear()

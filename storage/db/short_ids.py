@@ -2,44 +2,44 @@
 
 from sqlmodel import Field
 
-from storage.db.base import Model, StoredText, table
+from storage.db.base import Model, StoredText, get_table
 from storage.db.session import Session
 
-HUNDRED, ROOM = 100, 50
+SKIP_MULTIPLE, MIN_SKIP = 100, 50
 
 
-class NumberRow(Model, table=True):
+class ShortIdCounter(Model, table=True):
     """The last number given to an entity of one kind in one group."""
 
     __tablename__ = "short_id_counter"
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     kind: StoredText = Field(primary_key=True)
-    last: int
+    last_number: int
 
 
-NUMBER = table(NumberRow)
+SHORT_ID_COUNTER = get_table(ShortIdCounter)
 
 
-def _get_counter(session: Session, group_id: int, kind: str) -> NumberRow:
-    counter = session.get(NumberRow, (group_id, kind))
+def _get_counter(session: Session, group_id: int, kind: str) -> ShortIdCounter:
+    counter = session.get(ShortIdCounter, (group_id, kind))
     if counter is None:
-        counter = NumberRow(group_id=group_id, kind=kind, last=0)
+        counter = ShortIdCounter(group_id=group_id, kind=kind, last_number=0)
         session.add(counter)
     return counter
 
 
-def skip(session: Session, group_id: int, kind: str) -> None:
+def skip_numbers(session: Session, group_id: int, kind: str) -> None:
     """Advance a counter to the next hundred, skipping at least `MIN_SKIP` numbers.
 
     After a restore, numbers may be in use that the backup does not know.
     """
     counter = _get_counter(session, group_id, kind)
-    counter.last = ((counter.last + ROOM) // HUNDRED + 1) * HUNDRED
+    counter.last_number = ((counter.last_number + MIN_SKIP) // SKIP_MULTIPLE + 1) * SKIP_MULTIPLE
 
 
-def next_number(session: Session, group_id: int, kind: str) -> int:
+def allocate_number(session: Session, group_id: int, kind: str) -> int:
     """Allocate the next number of a kind, starting at 1. The caller must hold the group's lock."""
     counter = _get_counter(session, group_id, kind)
-    counter.last += 1
-    return counter.last
+    counter.last_number += 1
+    return counter.last_number

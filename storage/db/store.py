@@ -24,30 +24,36 @@ from bot.models.interactions import CapabilityRegistry
 from bot.ports import CommitUnknownError, UnavailableError
 from storage import audit
 from storage.db import restore_check
-from storage.db.database import PRIVATE, Database
-from storage.db.errors import StorageError, StorageErrorKind, of_driver, trouble_of, try_again
-from storage.db.listener import Listener
+from storage.db.database import PRIVATE_FILE_MODE, Database
+from storage.db.errors import (
+    StorageError,
+    StorageErrorKind,
+    is_postgresql_error,
+    is_retryable,
+    to_storage_error,
+)
+from storage.db.listener import NotificationListener
 from storage.polls import secret_keys
 from storage.session import UnitOfWork
 
 R = TypeVar("R")
 log = logging.getLogger(__name__)
 
-READERS = 2
+READER_THREADS = 2
 """The number of threads for short reads. More would only contend for the global interpreter lock."""
-BATCH = 64
+MAX_BATCH_SIZE = 64
 """The largest number of commands that share a transaction."""
-CLEAN_AGAIN = 5.0
+SCRUB_RETRY_SECONDS = 5.0
 """The delay before deleted secrets are scrubbed from the files again, if a reader prevented it."""
-REPLAYS = 5
+MAX_ATTEMPTS = 5
 """How often a transaction is tried if PostgreSQL reports a serialisation failure or a deadlock."""
 
 
 @dataclass(slots=True)
 class _Work:
-    act: Callable[[UnitOfWork], Any]
+    function: Callable[[UnitOfWork], Any]
     loop: asyncio.AbstractEventLoop
-    answer: asyncio.Future[Any]
+    future: asyncio.Future[Any]
     lane: str
     long: bool
 
@@ -60,28 +66,28 @@ _Queue = SimpleQueue[_Work | None]
 class _Outcome:
     work: _Work
     value: Any = None
-    fault: BaseException | None = None
+    error: BaseException | None = None
 
 
-class _Replay(Exception):
+class _ReplayError(Exception):
     """The batch must be repeated, one command at a time.
 
     `commit_unknown` means that the connection broke during the commit. If that commit succeeded, the next
     attempt finds the stored reply.
     """
 
-    def __init__(self, fault: BaseException, *, doubtful: bool = False) -> None:
-        super().__init__(fault)
-        self.fault = fault
-        self.doubtful = doubtful
+    def __init__(self, error: BaseException, *, commit_unknown: bool = False) -> None:
+        super().__init__(error)
+        self.error = error
+        self.commit_unknown = commit_unknown
 
 
-class _CannotBegin(Exception):
+class _BeginError(Exception):
     """No transaction can begin, so all queued work fails at once."""
 
-    def __init__(self, fault: BaseException) -> None:
-        super().__init__(fault)
-        self.fault = fault
+    def __init__(self, error: BaseException) -> None:
+        super().__init__(error)
+        self.error = error
 
 
 class Store:
@@ -90,21 +96,21 @@ class Store:
     def __init__(self, database: Database, capabilities: CapabilityRegistry | None = None) -> None:
         self.database = database
         self.capabilities = capabilities or CapabilityRegistry()
-        self.on_promise: Callable[[], None] = lambda: None
+        self.on_new_work: Callable[[], None] = lambda: None
         """Called in the writer's event loop after each commit that queued a job or a message."""
         self._writes, self._reads, self._long_reads = _Queue(), _Queue(), _Queue()
         self._closed = False
-        self._listener: Listener | None = None
-        self._newest = _Newest(database)
-        self._connection = Connection(database, self.capabilities, writes=True)
+        self._listener: NotificationListener | None = None
+        self._checkpoint = _Checkpoint(database)
+        self._connection = ReconnectingConnection(database, self.capabilities, writes=True)
         self._connection.open()
-        self._threads = self._start()
+        self._threads = self._start_threads()
 
-    def _start(self) -> list[threading.Thread]:
-        reads = (*[self._reads] * READERS, self._long_reads)
+    def _start_threads(self) -> list[threading.Thread]:
+        reads = (*[self._reads] * READER_THREADS, self._long_reads)
         assignments = [(self._writes, self._connection)]
         assignments += [
-            (queue, Connection(self.database, self.capabilities, writes=False)) for queue in reads
+            (queue, ReconnectingConnection(self.database, self.capabilities, writes=False)) for queue in reads
         ]
         threads = [
             threading.Thread(target=self._serve, args=arguments, daemon=True) for arguments in assignments
@@ -118,16 +124,16 @@ class Store:
 
         On PostgreSQL, only work with the same `lane` shares a transaction. Work that is `long` never does.
         """
-        return await self._ask(self._writes, work, lane, long)
+        return await self._submit(self._writes, work, lane, long)
 
     async def read(self, work: Callable[[UnitOfWork], R], *, long: bool = False) -> R:
         """Run `work` on a read-only snapshot of the database, and return its result.
 
         Work that is `long` has a thread of its own, so that it does not delay short reads.
         """
-        return await self._ask(self._long_reads if long else self._reads, work, long=long)
+        return await self._submit(self._long_reads if long else self._reads, work, long=long)
 
-    def _ask(
+    def _submit(
         self,
         queue: _Queue,
         work: Callable[[UnitOfWork], R],
@@ -141,7 +147,7 @@ class Store:
         queue.put(_Work(work, loop, future, lane, long))
         return future
 
-    def reconnected(self) -> bool:
+    def has_reconnected(self) -> bool:
         """Return whether the writer has connected since the last call. The server may then have lost secrets."""
         is_new, self._connection.is_new = self._connection.is_new, False
         return is_new
@@ -151,13 +157,15 @@ class Store:
 
         This does nothing on SQLite, which has only one instance.
         """
-        if not self.database.sqlite and self._listener is None:
-            self._listener = Listener(self.database, asyncio.get_running_loop(), self._on_notice)
+        if not self.database.is_sqlite and self._listener is None:
+            self._listener = NotificationListener(
+                self.database, asyncio.get_running_loop(), self._on_notification
+            )
 
-    def _on_notice(self, by: int | None) -> None:
+    def _on_notification(self, backend_pid: int | None) -> None:
         """Handle a notification from a backend, or None if some may have been missed."""
-        if by is None or by != self._connection.backend:
-            self.on_promise()
+        if backend_pid is None or backend_pid != self._connection.backend_pid:
+            self.on_new_work()
 
     def close(self) -> None:
         """Finish the accepted work, then close all connections. Further calls do nothing."""
@@ -170,90 +178,96 @@ class Store:
             queue.put(None)
         for thread in self._threads:
             thread.join()
-        self._newest.close()
+        self._checkpoint.close()
 
     # Worker threads, each with its own connection
 
-    def _serve(self, queue: _Queue, connection: Connection) -> None:
-        while pending := _next(queue, connection):
-            self._run(queue, connection, pending)
+    def _serve(self, queue: _Queue, connection: ReconnectingConnection) -> None:
+        while pending := _wait_for_work(queue, connection):
+            self._run_pending(queue, connection, pending)
         connection.close()
 
-    def _run(self, queue: _Queue, connection: Connection, waiting: list[_Work]) -> None:
-        while waiting:
-            batch = self._batch(waiting)
-            del waiting[: len(batch)]
+    def _run_pending(self, queue: _Queue, connection: ReconnectingConnection, pending: list[_Work]) -> None:
+        while pending:
+            batch = self._select_batch(pending)
+            del pending[: len(batch)]
             try:
-                self._settle(connection, batch)
-            except _CannotBegin as failure:
-                failed = (*batch, *waiting, *_waiting(queue))
-                self._give([_Outcome(work, fault=_as_trouble(failure.fault)) for work in failed])
+                self._run_batch(connection, batch)
+            except _BeginError as failure:
+                failed = (*batch, *pending, *_drain_queue(queue))
+                self._deliver([_Outcome(work, error=_translate_error(failure.error)) for work in failed])
                 break
-        if connection.clean_at is not None:
-            connection.clean()
+        if connection.scrub_at is not None:
+            connection.scrub_secrets()
 
-    def _batch(self, waiting: Sequence[_Work]) -> Sequence[_Work]:
+    def _select_batch(self, pending: Sequence[_Work]) -> Sequence[_Work]:
         """Return the first work, and the following work that can share its transaction."""
-        first = waiting[0]
+        first = pending[0]
         if first.long:
             return [first]
 
         def can_join(work: _Work) -> bool:
-            return not work.long and (self.database.sqlite or work.lane == first.lane)
+            return not work.long and (self.database.is_sqlite or work.lane == first.lane)
 
-        return list(takewhile(can_join, waiting[:BATCH]))
+        return list(takewhile(can_join, pending[:MAX_BATCH_SIZE]))
 
-    def _settle(self, connection: Connection, batch: Sequence[_Work]) -> None:
+    def _run_batch(self, connection: ReconnectingConnection, batch: Sequence[_Work]) -> None:
         """Run a batch and deliver its outcomes, or raise `_BeginError`."""
         try:
-            outcomes, wakes_scheduler = self._attempt(connection, batch)
-        except _Replay as replay:
-            results = [self._alone(connection, work, doubtful=replay.doubtful) for work in batch]
+            outcomes, wakes_scheduler = self._attempt_batch(connection, batch)
+        except _ReplayError as replay:
+            results = [
+                self._run_alone(connection, work, commit_unknown=replay.commit_unknown) for work in batch
+            ]
             outcomes = [outcome for outcome, _ in results]
             wakes_scheduler = any(wakes for _, wakes in results)
-        self._give(outcomes, wakes_scheduler)
+        self._deliver(outcomes, wakes_scheduler)
 
-    def _give(self, outcomes: Sequence[_Outcome], promised: bool = False) -> None:
+    def _deliver(self, outcomes: Sequence[_Outcome], wakes_scheduler: bool = False) -> None:
         """Pass outcomes to the event loops that are waiting for them."""
         by_loop: dict[asyncio.AbstractEventLoop, list[_Outcome]] = {}
         for outcome in outcomes:
             by_loop.setdefault(outcome.work.loop, []).append(outcome)
         for loop, own_outcomes in by_loop.items():
             try:
-                loop.call_soon_threadsafe(self._answer, own_outcomes, promised)
+                loop.call_soon_threadsafe(self._resolve_futures, own_outcomes, wakes_scheduler)
             except RuntimeError:  # The event loop is closed.
                 log.debug("answers dropped", extra={"action": "answers_dropped", "count": len(own_outcomes)})
 
-    def _answer(self, outcomes: Sequence[_Outcome], promised: bool) -> None:
+    def _resolve_futures(self, outcomes: Sequence[_Outcome], wakes_scheduler: bool) -> None:
         for outcome in outcomes:
-            if outcome.work.answer.done():
+            if outcome.work.future.done():
                 continue
-            if outcome.fault is not None:
-                outcome.work.answer.set_exception(outcome.fault)
+            if outcome.error is not None:
+                outcome.work.future.set_exception(outcome.error)
             else:
-                outcome.work.answer.set_result(outcome.value)
-        if promised:
-            self.on_promise()
+                outcome.work.future.set_result(outcome.value)
+        if wakes_scheduler:
+            self.on_new_work()
 
-    def _alone(self, connection: Connection, work: _Work, *, doubtful: bool = False) -> tuple[_Outcome, bool]:
+    def _run_alone(
+        self, connection: ReconnectingConnection, work: _Work, *, commit_unknown: bool = False
+    ) -> tuple[_Outcome, bool]:
         """Run one command in its own transaction, with retries. Return its outcome and whether it queued work."""
         error: BaseException | None = None
-        for _ in range(REPLAYS):
+        for _ in range(MAX_ATTEMPTS):
             try:
-                (outcome,), wakes_scheduler = self._attempt(connection, [work])
-            except _Replay as replay:
-                error, doubtful = replay.fault, doubtful or replay.doubtful
-            except _CannotBegin as failure:
-                error = failure.fault
+                (outcome,), wakes_scheduler = self._attempt_batch(connection, [work])
+            except _ReplayError as replay:
+                error, commit_unknown = replay.error, commit_unknown or replay.commit_unknown
+            except _BeginError as failure:
+                error = failure.error
                 break
             else:
                 return outcome, wakes_scheduler
-        reported = error and _as_trouble(error)
-        if doubtful and isinstance(reported, UnavailableError):
+        reported = error and _translate_error(error)
+        if commit_unknown and isinstance(reported, UnavailableError):
             reported = CommitUnknownError(str(reported))
-        return _Outcome(work, fault=reported), False
+        return _Outcome(work, error=reported), False
 
-    def _attempt(self, connection: Connection, batch: Sequence[_Work]) -> tuple[list[_Outcome], bool]:
+    def _attempt_batch(
+        self, connection: ReconnectingConnection, batch: Sequence[_Work]
+    ) -> tuple[list[_Outcome], bool]:
         """Run a batch in one transaction, and return its outcomes and whether it queued a job or a message.
 
         Raises:
@@ -266,62 +280,62 @@ class Store:
             tx = connection.begin()
         except Exception as error:
             connection.rollback()
-            raise _CannotBegin(error) from error
+            raise _BeginError(error) from error
         try:
             for work in batch:
-                tx.next_command()
+                tx.start_command()
                 try:
-                    value = work.act(tx)
+                    value = work.function(tx)
                     tx.flush()
                     outcomes.append(_Outcome(work, value))
                 except BaseException as error:
                     # On PostgreSQL, a failed statement aborts the whole transaction.
-                    if tx.wrote or of_driver(error):
+                    if tx.has_written or is_postgresql_error(error):
                         raise
-                    outcomes.append(_Outcome(work, fault=_as_trouble(error)))
-                wrote = wrote or tx.wrote
-            tx.next_command()
+                    outcomes.append(_Outcome(work, error=_translate_error(error)))
+                wrote = wrote or tx.has_written
+            tx.start_command()
             if not (wrote or tx.changes_secrets):
                 connection.end()
                 return outcomes, False
             assert tx.writes
             tx.write_deferred()
             committing = True
-            connection.commit(notify=tx.promised)
+            connection.commit(notify=tx.wakes_scheduler)
             if tx.changes_secrets:
-                connection.change_secrets()
-            self._newest.note(tx)
+                connection.apply_secret_changes()
+            self._checkpoint.update(tx)
         except BaseException as error:
-            wrote = wrote or tx.wrote
+            wrote = wrote or tx.has_written
             connection.rollback()
-            if len(batch) > 1 or try_again(error):
-                raise _Replay(error, doubtful=committing and of_driver(error)) from error
+            if len(batch) > 1 or is_retryable(error):
+                raise _ReplayError(error, commit_unknown=committing and is_postgresql_error(error)) from error
             if wrote and not tx.writes:
                 error = RuntimeError("something that declared to read only has tried to write")
-            return [_Outcome(batch[0], fault=_as_trouble(error))], False
+            return [_Outcome(batch[0], error=_translate_error(error))], False
         for callback in tx.after_commit:
             callback()
-        return outcomes, tx.promised
+        return outcomes, tx.wakes_scheduler
 
 
-class _Newest:
+class _Checkpoint:
     """The file that names the newest audit entry before any reply is sent. See `storage.db.restore_check`."""
 
     def __init__(self, database: Database) -> None:
         self._database = database
         self._file: int | None = None
-        self._restores = restore_check.line_beside(database)[:1] == [restore_check.COPY]
+        self._is_restoring = restore_check.read_checkpoint(database)[:1] == [restore_check.BACKUP_TAG]
 
-    def note(self, tx: UnitOfWork) -> None:
-        if self._restores or (entry := audit.newest(tx)) is None:
+    def update(self, tx: UnitOfWork) -> None:
+        if self._is_restoring or (entry := audit.find_batch_head(tx)) is None:
             return
         try:
             if self._file is None:
-                file = self._database.beside(restore_check.NEWEST)
-                self._file = os.open(file, os.O_WRONLY | os.O_CREAT, PRIVATE)
+                file = self._database.get_sidecar_path(restore_check.CHECKPOINT_SUFFIX)
+                self._file = os.open(file, os.O_WRONLY | os.O_CREAT, PRIVATE_FILE_MODE)
             group_id, seq, head, created_at = entry
-            line = f"{restore_check.NOTED} {group_id} {seq} {head} {created_at.isoformat()}"
-            os.pwrite(self._file, line.ljust(restore_check.LENGTH).encode(), 0)
+            line = f"{restore_check.ENTRY_TAG} {group_id} {seq} {head} {created_at.isoformat()}"
+            os.pwrite(self._file, line.ljust(restore_check.LINE_LENGTH).encode(), 0)
         except OSError:  # The previous checkpoint still detects any older backup.
             log.warning(
                 "the newest entry cannot be noted", exc_info=True, extra={"action": "newest_not_noted"}
@@ -333,7 +347,7 @@ class _Newest:
             self._file = None
 
 
-class Connection:
+class ReconnectingConnection:
     """A database connection that is opened on demand, and again after it has broken."""
 
     def __init__(self, database: Database, capabilities: CapabilityRegistry, *, writes: bool) -> None:
@@ -343,52 +357,52 @@ class Connection:
         self._connection: sa.Connection | None = None
         self._driver: Any = None
         self._session: UnitOfWork | None = None
-        self._keeps_keys = True
+        self._can_sync_keys = True
         self.is_new = False
         """Whether it was opened since the last call of `Store.has_reconnected`."""
-        self.clean_at: float | None = 0.0 if writes else None
+        self.scrub_at: float | None = 0.0 if writes else None
         """The monotonic time at which to scrub deleted secrets from the files, or None if there are none. The
         writer also does so at startup, because the previous process may have been killed.
         """
 
     @property
-    def backend(self) -> int | None:
+    def backend_pid(self) -> int | None:
         """The id of its server process on PostgreSQL, or None while it is closed."""
         driver = self._driver  # The writer's thread may be opening another one.
         return None if driver is None or driver.closed else driver.info.backend_pid
 
     @property
-    def pause(self) -> float | None:
+    def seconds_until_scrub(self) -> float | None:
         """The time until the next scrub is due, or None if none is needed."""
-        return None if self.clean_at is None else max(self.clean_at - time.monotonic(), 0.0)
+        return None if self.scrub_at is None else max(self.scrub_at - time.monotonic(), 0.0)
 
     def open(self) -> sa.Connection:
         """Return the connection, connecting first if it is closed or broken."""
         if self._connection is not None and (
-            self._connection.invalidated or (not self._database.sqlite and self._driver.closed)
+            self._connection.invalidated or (not self._database.is_sqlite and self._driver.closed)
         ):
             self.close()
         if self._connection is None:
-            self._connection = self._database.session_engine(writes=self._writes).connect()
+            self._connection = self._database.get_session_engine(writes=self._writes).connect()
             self._driver = self._connection.connection.driver_connection
             self.is_new = True
-            if self._writes and not self._database.sqlite:
-                self._keep_keys()
+            if self._writes and not self._database.is_sqlite:
+                self._sync_secret_keys()
         return self._connection
 
-    def _keep_keys(self) -> bool:
+    def _sync_secret_keys(self) -> bool:
         """Synchronise the secrets of open polls with their backup file, and return whether the file changed."""
         self._driver.autocommit = True
         try:
-            changed, self._keeps_keys = secret_keys.keep(self._database, self._driver), True
+            changed, self._can_sync_keys = secret_keys.sync_key_file(self._database, self._driver), True
         except OSError:
-            if self._keeps_keys:  # Log only the first failure.
+            if self._can_sync_keys:  # Log only the first failure.
                 log.warning(
                     "the keys of secret polls cannot be kept",
                     exc_info=True,
                     extra={"action": "keys_not_kept"},
                 )
-            changed = self._keeps_keys = False
+            changed = self._can_sync_keys = False
         self._driver.autocommit = False
         return changed
 
@@ -396,13 +410,13 @@ class Connection:
         """Begin a transaction and return its unit of work."""
         self._session = UnitOfWork(self.open(), writes=self._writes, capabilities=self._capabilities)
         self._session.connection()
-        if self._database.sqlite:
+        if self._database.is_sqlite:
             self._driver.execute("BEGIN IMMEDIATE" if self._writes else "BEGIN")
         return self._session
 
     def commit(self, *, notify: bool) -> None:
         """Commit the transaction. With `notify`, other PostgreSQL instances are told that it queued work."""
-        if self._database.sqlite:
+        if self._database.is_sqlite:
             self._driver.execute("COMMIT")  # Unlike `commit()`, it fails if SQLite has rolled back by itself.
         elif notify:
             self._driver.execute("NOTIFY convenor")
@@ -417,26 +431,26 @@ class Connection:
         self._session.commit()
         self._session = None
 
-    def change_secrets(self) -> None:
+    def apply_secret_changes(self) -> None:
         """Update the backup of poll secrets, and scrub deleted ones.
 
         This happens before any reply says that a secret poll has ended.
         """
-        if self._database.sqlite or self._keep_keys():
-            self.clean_at = 0.0
-            self.clean()
+        if self._database.is_sqlite or self._sync_secret_keys():
+            self.scrub_at = 0.0
+            self.scrub_secrets()
 
-    def clean(self) -> None:
+    def scrub_secrets(self) -> None:
         """Remove deleted secrets from the database files, if that is due. An active reader can postpone it."""
-        if self.clean_at is None or time.monotonic() < self.clean_at:
+        if self.scrub_at is None or time.monotonic() < self.scrub_at:
             return
-        self.clean_at = time.monotonic() + CLEAN_AGAIN
+        self.scrub_at = time.monotonic() + SCRUB_RETRY_SECONDS
         try:
             self.open()  # A previous failure closed it.
-            if self._database.sqlite:
+            if self._database.is_sqlite:
                 self._driver.execute("PRAGMA busy_timeout=50")
                 busy, *_ = self._driver.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()
-                self._driver.execute(f"PRAGMA busy_timeout={self._database.patience * 1000:.0f}")
+                self._driver.execute(f"PRAGMA busy_timeout={self._database.busy_timeout_seconds * 1000:.0f}")
                 if busy:
                     return
             else:
@@ -446,7 +460,7 @@ class Connection:
                 self._driver.execute("VACUUM FULL poll_secret")
                 self._driver.execute("RESET lock_timeout")
                 self._driver.autocommit = False
-            self.clean_at = None
+            self.scrub_at = None
         except Exception:
             log.warning(
                 "deleted secrets are still in the files", exc_info=True, extra={"action": "not_cleaned"}
@@ -475,21 +489,21 @@ class Connection:
             connection.close()
 
 
-def _next(queue: _Queue, connection: Connection) -> list[_Work]:
+def _wait_for_work(queue: _Queue, connection: ReconnectingConnection) -> list[_Work]:
     """Block until there is work, and return all of it. An empty list means that the store is closed."""
     while True:
         try:
-            first = queue.get(timeout=connection.pause)
+            first = queue.get(timeout=connection.seconds_until_scrub)
         except Empty:
-            connection.clean()
+            connection.scrub_secrets()
             continue
         if first is None:
             queue.put(None)
             return []
-        return [first, *_waiting(queue)]
+        return [first, *_drain_queue(queue)]
 
 
-def _waiting(queue: _Queue) -> list[_Work]:
+def _drain_queue(queue: _Queue) -> list[_Work]:
     pending: list[_Work] = []
     try:
         while (work := queue.get_nowait()) is not None:
@@ -500,6 +514,6 @@ def _waiting(queue: _Queue) -> list[_Work]:
     return pending
 
 
-def _as_trouble(fault: BaseException) -> BaseException:
+def _translate_error(error: BaseException) -> BaseException:
     """Return the matching `StorageError` if an operator can fix the cause, and otherwise the error itself."""
-    return trouble_of(fault) or fault
+    return to_storage_error(error) or error

@@ -9,13 +9,13 @@ from importlib import import_module
 import sqlalchemy as sa
 from sqlalchemy.dialects import sqlite
 
-from storage.db.base import Model, table
+from storage.db.base import Model, get_table
 from storage.db.session import Session
 
 
 def upsert(session: Session, model: type[Model]) -> sa.Insert:
     """Return an insert that overwrites the row with the same primary key."""
-    return _upsert(session.postgresql, model)
+    return _make_upsert(session.is_postgresql, model)
 
 
 def insert_or_ignore(
@@ -25,24 +25,26 @@ def insert_or_ignore(
 
     `where` is the condition of their index, if it is a partial one.
     """
-    return _insert_or_ignore(session.postgresql, model, on, where)
+    return _make_insert_or_ignore(session.is_postgresql, model, on, where)
 
 
 @cache
-def _upsert(postgresql: bool, model: type[Model]) -> sa.Insert:
-    insert, key = _insert(postgresql, model), table(model).primary_key.columns.keys()
+def _make_upsert(is_postgresql: bool, model: type[Model]) -> sa.Insert:
+    insert, key = _make_insert(is_postgresql, model), get_table(model).primary_key.columns.keys()
     new = {column.name: column for column in insert.excluded if column.name not in key}
     return insert.on_conflict_do_update(index_elements=key, set_=new)
 
 
 @cache
-def _insert_or_ignore(postgresql: bool, model: type[Model], on: tuple[str, ...], where: str) -> sa.Insert:
+def _make_insert_or_ignore(
+    is_postgresql: bool, model: type[Model], on: tuple[str, ...], where: str
+) -> sa.Insert:
     condition = sa.text(where) if where else None
-    return _insert(postgresql, model).on_conflict_do_nothing(index_elements=on, index_where=condition)
+    return _make_insert(is_postgresql, model).on_conflict_do_nothing(index_elements=on, index_where=condition)
 
 
-def _insert(postgresql: bool, model: type[Model]) -> sqlite.Insert:
+def _make_insert(is_postgresql: bool, model: type[Model]) -> sqlite.Insert:
     # The PostgreSQL dialect is slow to import. Its insert has the same methods.
-    dialect = import_module("sqlalchemy.dialects.postgresql") if postgresql else sqlite
-    insert: sqlite.Insert = dialect.insert(table(model))
+    dialect = import_module("sqlalchemy.dialects.postgresql") if is_postgresql else sqlite
+    insert: sqlite.Insert = dialect.insert(get_table(model))
     return insert.inline()

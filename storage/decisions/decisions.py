@@ -18,14 +18,14 @@ from storage.db.base import (
     StoredStrings,
     StoredText,
     datetime_column,
-    enum,
+    enum_column,
+    format_short_id,
+    get_table,
     personal_column,
-    short_id,
     strings_column,
-    table,
 )
 from storage.db.session import Session
-from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, in_own_groups, is_in_own_group
+from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, is_in_own_group, select_in_own_groups
 from storage.members.memberships import name_column
 from storage.polls.polls import POLL, QUESTION, TEXT
 from storage.polls.translations import TranslatedText
@@ -34,7 +34,7 @@ from storage.polls.translations import TranslatedText
 class DecisionStatus(StrEnum):
     """The status of a decision."""
 
-    STANDS = "stands"
+    IN_FORCE = "stands"
     CHALLENGED = "challenged"
     ANSWERED = "answered"
     """The challenge was answered. The person who challenged can accept that, or appeal."""
@@ -58,12 +58,12 @@ class DecisionBase(Model):
     poll_id: int = Field(foreign_key="poll.id", unique=True)
     """A poll has one decision. Its outcome may be changed after a challenge."""
     number: int
-    part: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    item_number: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The item of its poll. The items of a multipart poll share one decision number."""
-    state: DecisionStatus = enum(DecisionStatus, default=DecisionStatus.STANDS)
+    state: DecisionStatus = enum_column(DecisionStatus, default=DecisionStatus.IN_FORCE)
     outcome: StoredText = ""
     """The designation, such as "rough consensus". In a multipart poll only the items have one."""
-    won: StoredStrings = strings_column()
+    winners: StoredStrings = strings_column()
     """The options that won, if the poll had options of its own."""
     adopted: bool = True
     """Whether the proposal was adopted. An outcome may also be declared that rejects it."""
@@ -97,13 +97,13 @@ class DecisionRow(DecisionBase, table=True):
     )
 
 
-DECISION = table(DecisionRow)
+DECISION = get_table(DecisionRow)
 
 
 class Decision(DecisionBase, ReadModel):
     """A decision with its texts and its poll. Names and texts are empty if they are absent or erased."""
 
-    name: str
+    declarer_name: str
     rationale: str
     replaced_by: int
     """The number of the decision that replaced it, or 0."""
@@ -111,18 +111,18 @@ class Decision(DecisionBase, ReadModel):
     poll_number: int
     question: TranslatedText
     text: TranslatedText
-    asked_by: int
-    asked_at: datetime
+    proposer: int
+    poll_opened_at: datetime
 
     @property
-    def short(self) -> str:
+    def short_id(self) -> str:
         """The id that people type."""
-        return short_id("D", self.number, self.part)
+        return format_short_id("D", self.number, self.item_number)
 
     @property
-    def poll(self) -> str:
+    def poll_short_id(self) -> str:
         """The short id of its poll."""
-        return short_id("P", self.poll_number, self.part)
+        return format_short_id("P", self.poll_number, self.item_number)
 
     @property
     def is_in_force(self) -> bool:
@@ -135,24 +135,24 @@ class Decision(DecisionBase, ReadModel):
         return bool(self.declared_by or self.outcome)
 
 
-LATER = DECISION.alias("later")
-DECIDED = (
+LATER_DECISION = DECISION.alias("later")
+DECISION_COLUMNS = (
     *DECISION.c,
     name_column(DECISION.c.group_id, DECISION.c.declared_by).label("declarer_name"),
     personal_text_column(DECISION.c.group_id, DECISION.c.rationale_seq, "rationale").label("rationale"),
-    sa.func.coalesce(LATER.c.number, 0).label("replaced_by"),
+    sa.func.coalesce(LATER_DECISION.c.number, 0).label("replaced_by"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
     QUESTION,
     TEXT,
-    POLL.c.opener.label("proposer"),
+    POLL.c.proposer.label("proposer"),
     POLL.c.opens_at.label("poll_opened_at"),
 )
 """The columns of a `Decision`."""
 DECISIONS = (
-    sa.select(*DECIDED)
+    sa.select(*DECISION_COLUMNS)
     .join(POLL, POLL.c.id == DECISION.c.poll_id)
-    .outerjoin(LATER, LATER.c.id == DECISION.c.replaced_by_id)
+    .outerjoin(LATER_DECISION, LATER_DECISION.c.id == DECISION.c.replaced_by_id)
 )
 
 
@@ -165,114 +165,122 @@ def _find_decision(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Deci
     return Decision.model_validate(row) if row else None
 
 
-def find_by_number(session: Session, group_id: int, number: int, part: str = "") -> Decision | None:
+def find_by_number(session: Session, group_id: int, number: int, item_number: str = "") -> Decision | None:
     """Return the group's decision with this number and item, or None."""
-    matches = DECISION.c.number == number, DECISION.c.part == part
+    matches = DECISION.c.number == number, DECISION.c.item_number == item_number
     query = DECISIONS.where(DECISION.c.group_id == group_id, *matches)
     return _find_decision(session, query)
 
 
-def of_poll_number(session: Session, group_id: int, number: int, part: str = "") -> Decision | None:
+def find_by_poll_number(
+    session: Session, group_id: int, number: int, item_number: str = ""
+) -> Decision | None:
     """Return the decision on the group's poll with this number and item, or None."""
-    query = DECISIONS.where(DECISION.c.group_id == group_id, POLL.c.number == number, POLL.c.part == part)
+    query = DECISIONS.where(
+        DECISION.c.group_id == group_id, POLL.c.number == number, POLL.c.item_number == item_number
+    )
     return _find_decision(session, query)
 
 
-def by_key(session: Session, key: str) -> Decision | None:
+def find_by_key(session: Session, key: str) -> Decision | None:
     """Return the decision with this key in any group, or None."""
     query = DECISIONS.where(DECISION.c.key == key)
     return _find_decision(session, query)
 
 
-def of_poll(session: Session, poll_id: int) -> Decision | None:
+def find_for_poll(session: Session, poll_id: int) -> Decision | None:
     """Return the decision on a poll, or None."""
     query = DECISIONS.where(DECISION.c.poll_id == poll_id)
     return _find_decision(session, query)
 
 
-def of_parts(session: Session, whole_id: int) -> list[Decision]:
+def list_for_items(session: Session, parent_id: int) -> list[Decision]:
     """List the decisions on the items of a multipart poll, in order."""
-    query = DECISIONS.where(POLL.c.part_of == whole_id).order_by(DECISION.c.poll_id)
+    query = DECISIONS.where(POLL.c.parent_id == parent_id).order_by(DECISION.c.poll_id)
     return _list_decisions(session, query)
 
 
-def replaced_by(session: Session, later_id: int) -> list[Decision]:
+def list_superseded_by(session: Session, later_id: int) -> list[Decision]:
     """List the decisions that a later one superseded. A multipart decision comes before its items."""
     superseded = DECISIONS.where(DECISION.c.replaced_by_id == later_id)
-    query = superseded.order_by(DECISION.c.changed_seq, DECISION.c.part)
+    query = superseded.order_by(DECISION.c.changed_seq, DECISION.c.item_number)
     return _list_decisions(session, query)
 
 
-_whole = DECISION.alias("parent")
-_follows_whole = sa.exists().where(
-    _whole.c.group_id == DECISION.c.group_id,
-    _whole.c.number == DECISION.c.number,
-    _whole.c.part == "",
-    _whole.c.replaced_by_id.is_not(None),
+_PARENT = DECISION.alias("parent")
+_IS_PARENT_SUPERSEDED = sa.exists().where(
+    _PARENT.c.group_id == DECISION.c.group_id,
+    _PARENT.c.number == DECISION.c.number,
+    _PARENT.c.item_number == "",
+    _PARENT.c.replaced_by_id.is_not(None),
 )
-IS_LISTED = (DECISION.c.part == "") | ((DECISION.c.state != DecisionStatus.STANDS) & ~_follows_whole)
+IS_LISTED = (DECISION.c.item_number == "") | (
+    (DECISION.c.state != DecisionStatus.IN_FORCE) & ~_IS_PARENT_SUPERSEDED
+)
 """An item is listed separately only once its status differs from that of the multipart decision."""
 
 
-_own = DECISION.alias("own")
-_OWN_IDS = sa.select(_own.c.id).where(_own.c.group_id == sa.bindparam("group_id"))
-_IDS_AHEAD = sa.union(
-    _OWN_IDS.where(_own.c.challenge_until > sa.bindparam("since")),
-    _OWN_IDS.where(_own.c.review_at > sa.bindparam("since")),
+_OWN = DECISION.alias("own")
+_OWN_IDS = sa.select(_OWN.c.id).where(_OWN.c.group_id == sa.bindparam("group_id"))
+_UPCOMING_IDS = sa.union(
+    _OWN_IDS.where(_OWN.c.challenge_until > sa.bindparam("since")),
+    _OWN_IDS.where(_OWN.c.review_at > sa.bindparam("since")),
 )
-_AHEAD = DECISIONS.where(DECISION.c.id.in_(_IDS_AHEAD), IS_LISTED).order_by(DECISION.c.number)
+_WITH_UPCOMING_DATES = DECISIONS.where(DECISION.c.id.in_(_UPCOMING_IDS), IS_LISTED).order_by(
+    DECISION.c.number
+)
 
 
-def ahead(session: Session, group_id: int, since: datetime) -> list[Decision]:
+def list_with_upcoming_dates(session: Session, group_id: int, since: datetime) -> list[Decision]:
     """List a group's decisions whose challenge deadline or review date is after `since`."""
-    return _list_decisions(session, _AHEAD, group_id=group_id, since=since)
+    return _list_decisions(session, _WITH_UPCOMING_DATES, group_id=group_id, since=since)
 
 
 # Queries for the inbox
 
 
-_CONTESTED = DECISION.c.state.in_(
+_IS_DISPUTED = DECISION.c.state.in_(
     [DecisionStatus.CHALLENGED, DecisionStatus.ANSWERED, DecisionStatus.APPEALED]
 )
-WAITING = (
-    in_own_groups(DECISION, _CONTESTED),
-    in_own_groups(DECISION, DECISION.c.review_at.is_not(None)),
-    in_own_groups(DECISION, DECISION.c.follow_up_at.is_not(None)),
+INBOX_QUERIES = (
+    select_in_own_groups(DECISION, _IS_DISPUTED),
+    select_in_own_groups(DECISION, DECISION.c.review_at.is_not(None)),
+    select_in_own_groups(DECISION, DECISION.c.follow_up_at.is_not(None)),
 )
 """The inbox queries for decisions that are disputed, have a review date, or need a status update."""
 
 
-def contested(session: Session, person_id: int, most: int) -> list[Decision]:
+def list_disputed(session: Session, person_id: int, limit: int) -> list[Decision]:
     """List the decisions under challenge or appeal in all of a person's groups, oldest first."""
     is_member = MEMBERSHIP.c.group_id == DECISION.c.group_id, IS_ACTIVE
     is_own_group = sa.exists().where(*is_member, MEMBERSHIP.c.person_id == person_id)
     query = (
-        DECISIONS.where(is_in_own_group(DECISION, person_id), _CONTESTED, is_own_group)
+        DECISIONS.where(is_in_own_group(DECISION, person_id), _IS_DISPUTED, is_own_group)
         .order_by(DECISION.c.id)
-        .limit(most)
+        .limit(limit)
     )
     return _list_decisions(session, query)
 
 
-def to_review(session: Session, person_id: int, at: datetime, most: int) -> list[Decision]:
+def list_due_for_review(session: Session, person_id: int, now: datetime, limit: int) -> list[Decision]:
     """List the decisions that are due for review in the groups that a person facilitates."""
     is_own_group = sa.exists().where(
         MEMBERSHIP.c.group_id == DECISION.c.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
     )
     due = (
         is_in_own_group(DECISION, person_id),
-        DECISION.c.review_at <= at,
+        DECISION.c.review_at <= now,
         DECISION.c.replaced_by_id.is_(None),
     )
-    query = DECISIONS.where(*due, is_own_group).order_by(DECISION.c.review_at, DECISION.c.id).limit(most)
+    query = DECISIONS.where(*due, is_own_group).order_by(DECISION.c.review_at, DECISION.c.id).limit(limit)
     return _list_decisions(session, query)
 
 
 # Changes
 
 
-def to_change(session: Session, decision: Decision, seq: int, at: datetime) -> DecisionRow:
+def edit_decision(session: Session, decision: Decision, seq: int, now: datetime) -> DecisionRow:
     """Return a decision's row, marked as changed by the audit entry `seq`. The view stays as it was."""
     row = session.get_one(DecisionRow, decision.id)
-    row.changed_seq, row.changed_at = seq, at
+    row.changed_seq, row.changed_at = seq, now
     return row

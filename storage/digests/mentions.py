@@ -3,12 +3,12 @@
 from sqlmodel import Field, col, delete, select
 
 from bot.i18n import Text
-from storage.db.base import Model, personal_column, table
+from storage.db.base import Model, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 
 
-class CalledRow(Model, table=True):
+class CardMention(Model, table=True):
     """The mention of one person on one group's pinned card."""
 
     __tablename__ = "card_mention"
@@ -19,24 +19,24 @@ class CalledRow(Model, table=True):
     )
 
 
-CALLED = table(CalledRow)
+CARD_MENTION = get_table(CardMention)
 
 
-def add(session: Session, group_id: int, person_id: int) -> None:
+def add_mention(session: Session, group_id: int, person_id: int) -> None:
     """Mention a person on the pinned card, unless they already are."""
     session.exec(
-        insert_or_ignore(session, CalledRow, on=("group_id", "person_id")),
+        insert_or_ignore(session, CardMention, on=("group_id", "person_id")),
         params={"group_id": group_id, "person_id": person_id},
     )
 
 
-def persons(session: Session, group_id: int) -> list[int]:
+def list_mentioned_person_ids(session: Session, group_id: int) -> list[int]:
     """List the ids of the people whom the pinned card mentions."""
-    query = select(CalledRow.person_id).where(CalledRow.group_id == group_id)
-    return list(session.exec(query.order_by(col(CalledRow.person_id))))
+    query = select(CardMention.person_id).where(CardMention.group_id == group_id)
+    return list(session.exec(query.order_by(col(CardMention.person_id))))
 
 
-def forget(session: Session, group_id: int, person_id: int) -> None:
+def delete_mention(session: Session, group_id: int, person_id: int) -> None:
     """Stop mentioning a person."""
-    mention = col(CalledRow.group_id) == group_id, col(CalledRow.person_id) == person_id
-    session.exec(delete(CalledRow).where(*mention))
+    mention = col(CardMention.group_id) == group_id, col(CardMention.person_id) == person_id
+    session.exec(delete(CardMention).where(*mention))

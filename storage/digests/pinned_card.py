@@ -9,13 +9,13 @@ import sqlalchemy as sa
 
 from storage.db.session import Session
 from storage.engine import outbox
-from storage.meetings.meetings import CARD, MEETING, MeetingStatus
+from storage.meetings.meetings import MEETING, MEETING_CARD_KIND, MeetingStatus
 
-PAGE: Final = "group page"
+PINNED_CARD_KIND: Final = "group page"
 """The kind of message; its subject is the id of the group."""
-FAR: Final = 3
+REPOST_THRESHOLD: Final = 3
 """The card is posted again on Monday if at least this many of the bot's messages follow it."""
-SHOWN: Final = frozenset(
+REFRESHING_KINDS: Final = frozenset(
     """
     poll.opened poll.amended poll.translated poll.put-off poll.extended poll.as-before
     poll.withdrawn poll.part-withdrawn poll.corrected poll.reopened poll.closed
@@ -27,42 +27,46 @@ SHOWN: Final = frozenset(
 """The kinds of audit entries that change the card, besides those about action items."""
 
 
-def post(session: Session, group_id: int, channel: str, at: datetime) -> None:
+def enqueue_pinned_card(session: Session, group_id: int, address: str, now: datetime) -> None:
     """Queue a group's card for a channel."""
-    outbox.enqueue_card(session, PAGE, str(group_id), channel, at)
+    outbox.enqueue_card(session, PINNED_CARD_KIND, str(group_id), address, now)
 
 
-def post_in(session: Session, channel: str) -> str:
+def get_pinned_thread(session: Session, address: str) -> str:
     """Return the id of the forum post that holds the card, or "" if the channel is not a forum."""
-    card = outbox.posted_at(session, PAGE, channel)
+    card = outbox.find_newest_card(session, PINNED_CARD_KIND, address)
     return card.channel.thread if card is not None else ""
 
 
-def refresh(session: Session, group_id: int) -> None:
+def refresh_pinned_card(session: Session, group_id: int) -> None:
     """Queue an update of a group's cards, and of the agendas of its planned meetings."""
-    outbox.refresh_cards(session, PAGE, str(group_id))
+    outbox.refresh_cards(session, PINNED_CARD_KIND, str(group_id))
     refresh_agenda(session, group_id)
 
 
 def refresh_agenda(session: Session, group_id: int) -> None:
     """Queue an update of the agendas of a group's planned meetings, once for each batch of commands."""
-    session.promised = True
-    session.at_end((refresh_agenda, group_id), lambda: _refresh_agenda(session, group_id))
+    session.wakes_scheduler = True
+    session.defer_call((refresh_agenda, group_id), lambda: _refresh_agenda(session, group_id))
 
 
 def _refresh_agenda(session: Session, group_id: int) -> None:
     is_planned = MEETING.c.group_id == group_id, MEETING.c.state == MeetingStatus.PLANNED
-    query = outbox.changing_cards(CARD, sa.select(MEETING.c.key).where(*is_planned))
+    query = outbox.make_card_refresh(MEETING_CARD_KIND, sa.select(MEETING.c.key).where(*is_planned))
     session.exec(query)
 
 
-def come_down(session: Session, group_id: int, channel: str, at: datetime, *, results: int) -> None:
+def repost_if_buried(session: Session, group_id: int, address: str, now: datetime, *, results: int) -> None:
     """Post the card again at the end of a channel, if later messages have buried it.
 
     `results` is the number of results posted this week. They are not cards, so the outbox no longer has them.
     """
-    old = outbox.find_posted_card(session, PAGE, str(group_id), channel)
+    old = outbox.find_posted_card(session, PINNED_CARD_KIND, str(group_id), address)
     if old is None or old.channel.thread:  # In a forum it is a post of its own, and pinned.
         return
-    if results + outbox.cards_below(session, PAGE, str(group_id), channel, FAR) >= FAR:
-        outbox.repost_card(session, PAGE, str(group_id), channel, at)
+    if (
+        results
+        + outbox.count_later_cards(session, PINNED_CARD_KIND, str(group_id), address, REPOST_THRESHOLD)
+        >= REPOST_THRESHOLD
+    ):
+        outbox.repost_card(session, PINNED_CARD_KIND, str(group_id), address, now)

@@ -5,12 +5,12 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field, col, delete, select
 
-from storage.db.base import Model, StoredStrings, StoredText, datetime_column, strings_column, table
+from storage.db.base import Model, StoredStrings, StoredText, datetime_column, get_table, strings_column
 from storage.db.session import Session
-from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, in_own_groups, is_in_own_group
+from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, is_in_own_group, select_in_own_groups
 
 
-class Digest(Model, table=True):
+class DigestSchedule(Model, table=True):
     """The schedule of a digest or of a report.
 
     Each group has one for its channels and one for its coordinators, and a third once its report is set up. For a
@@ -29,11 +29,11 @@ class Digest(Model, table=True):
     """The recurrence (RFC 5545), counted from `starts_at`. Empty if it is turned off; `due_at` is then None."""
     starts_at: datetime = datetime_column()
     due_at: datetime | None = datetime_column(default=None, nullable=True)
-    told_from: datetime = datetime_column()
-    told_at: datetime = datetime_column()
-    sent: int
+    period_start: datetime = datetime_column()
+    period_end: datetime = datetime_column()
+    issue_count: int
     """The number of issues so far."""
-    sent_to: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    recipient: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The recipient of a report: the key of a group, or an email address."""
     questions: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The recipient's questions, one per line."""
@@ -54,54 +54,64 @@ class DigestIssue(Model, table=True):
     """The keys of the polls whose results it reports."""
 
 
-DIGEST, ISSUE = table(Digest), table(DigestIssue)
+DIGEST_SCHEDULE, DIGEST_ISSUE = get_table(DigestSchedule), get_table(DigestIssue)
 
 
-def add(
-    session: Session, key: str, group_id: int, audience: str, rule: str, at: datetime, due_at: datetime | None
-) -> Digest:
+def add_schedule(
+    session: Session,
+    key: str,
+    group_id: int,
+    audience: str,
+    rule: str,
+    now: datetime,
+    due_at: datetime | None,
+) -> DigestSchedule:
     """Add a schedule. Its first issue covers the time from `now`, inclusive."""
-    before = at - datetime.resolution
-    digest = Digest(
+    before = now - datetime.resolution
+    digest = DigestSchedule(
         key=key,
         group_id=group_id,
         audience=audience,
         rule=rule,
-        starts_at=at,
+        starts_at=now,
         due_at=due_at,
-        told_from=before,
-        told_at=before,
-        sent=0,
+        period_start=before,
+        period_end=before,
+        issue_count=0,
         owner_number=0,
     )
     return session.save(digest)
 
 
-def of_group(session: Session, group_id: int) -> list[Digest]:
+def list_schedules(session: Session, group_id: int) -> list[DigestSchedule]:
     """List the schedules of a group, oldest first."""
-    return list(session.exec(select(Digest).where(Digest.group_id == group_id).order_by(col(Digest.id))))
+    return list(
+        session.exec(
+            select(DigestSchedule).where(DigestSchedule.group_id == group_id).order_by(col(DigestSchedule.id))
+        )
+    )
 
 
-def by_key(session: Session, key: str) -> Digest | None:
+def find_by_key(session: Session, key: str) -> DigestSchedule | None:
     """Return the schedule with this key, of any group."""
-    return session.exec(select(Digest).where(Digest.key == key)).first()
+    return session.exec(select(DigestSchedule).where(DigestSchedule.key == key)).first()
 
 
-def get_by_id(session: Session, digest_id: int) -> Digest:
+def get_by_id(session: Session, digest_id: int) -> DigestSchedule:
     """Return a schedule that is known to exist."""
-    return session.get_one(Digest, digest_id)
+    return session.get_one(DigestSchedule, digest_id)
 
 
 def add_issue(
-    session: Session, key: str, digest: Digest, now: datetime, results: tuple[str, ...]
+    session: Session, key: str, digest: DigestSchedule, now: datetime, results: tuple[str, ...]
 ) -> DigestIssue:
     """Add the issue for the time since the previous one, and advance `digest` to its period."""
     issue = DigestIssue(
-        key=key, digest_id=digest.id, period_start=digest.told_at, period_end=now, results=results
+        key=key, digest_id=digest.id, period_start=digest.period_end, period_end=now, results=results
     )
     session.add(issue)
-    digest.told_from, digest.told_at = issue.period_start, issue.period_end
-    digest.sent += 1
+    digest.period_start, digest.period_end = issue.period_start, issue.period_end
+    digest.issue_count += 1
     return issue
 
 
@@ -122,15 +132,20 @@ def purge_issues(session: Session, digest_id: int, before: datetime) -> None:
     session.exec(delete(DigestIssue).where(*expired))
 
 
-_IS_OWED = DIGEST.c.audience == "report", DIGEST.c.told_from < DIGEST.c.told_at
-OWED = in_own_groups(DIGEST, *_IS_OWED)
+_IS_OUTSTANDING = (
+    DIGEST_SCHEDULE.c.audience == "report",
+    DIGEST_SCHEDULE.c.period_start < DIGEST_SCHEDULE.c.period_end,
+)
+INBOX_QUERY = select_in_own_groups(DIGEST_SCHEDULE, *_IS_OUTSTANDING)
 """The inbox query for outstanding reports in the person's groups."""
 
 
-def owed_reports(session: Session, person_id: int) -> list[Digest]:
+def list_outstanding_reports(session: Session, person_id: int) -> list[DigestSchedule]:
     """List the schedules with an outstanding report, in the groups that a person facilitates."""
     facilitates = sa.exists().where(
-        MEMBERSHIP.c.group_id == Digest.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
+        MEMBERSHIP.c.group_id == DigestSchedule.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
     )
-    query = select(Digest).where(is_in_own_group(DIGEST, person_id), *_IS_OWED, facilitates)
-    return list(session.exec(query.order_by(col(Digest.id))))
+    query = select(DigestSchedule).where(
+        is_in_own_group(DIGEST_SCHEDULE, person_id), *_IS_OUTSTANDING, facilitates
+    )
+    return list(session.exec(query.order_by(col(DigestSchedule.id))))

@@ -13,24 +13,29 @@ import sqlalchemy as sa
 
 from bot.addresses import AccountRef, ChannelRef
 from storage.account.delivery_log import NOTIFICATION
-from storage.account.linking import CODE, LINKED, PART
+from storage.account.linking import LINK_CODE, LINKED_ACCOUNT, LINKED_PARTICIPANT
 from storage.engine.outbox import OUTBOX
-from storage.groups.tables import ACCOUNT, CHANNEL, MEMBERSHIP, begins
-from storage.integrations.tokens import TOKEN
+from storage.groups.tables import ACCOUNT, CHANNEL, MEMBERSHIP, has_prefix
+from storage.integrations.tokens import API_TOKEN
 from storage.members import people
-from storage.members.role_mappings import MARK
+from storage.members.role_mappings import ROLE_MAPPING
 
 if TYPE_CHECKING:
     from storage.db.session import Session
 
-_CHANNEL_COLUMNS: Final = CHANNEL.c.channel, OUTBOX.c.address, OUTBOX.c.posted, NOTIFICATION.c.address
-_LINK_COLUMNS: Final = LINKED.c.account, LINKED.c.maker, PART.c.account, CODE.c.account
+_CHANNEL_COLUMNS: Final = CHANNEL.c.address, OUTBOX.c.address, OUTBOX.c.message_ref, NOTIFICATION.c.address
+_LINK_COLUMNS: Final = (
+    LINKED_ACCOUNT.c.account,
+    LINKED_ACCOUNT.c.issuer,
+    LINKED_PARTICIPANT.c.account,
+    LINK_CODE.c.account,
+)
 
 
 def _replace_prefix(column: sa.Column[str], old: str, new: str) -> sa.Update:
     """Build the update that replaces the start of an address. It skips a unique value whose replacement exists."""
     address = new + sa.func.substr(column, len(old) + 1, type_=sa.String)
-    statement = sa.update(column.table).where(begins(column, old)).values({column.name: address})
+    statement = sa.update(column.table).where(has_prefix(column, old)).values({column.name: address})
     if column.primary_key or column.unique:
         other = column.table.alias()
         statement = statement.where(~sa.exists().where(other.c[column.name] == address))
@@ -43,11 +48,17 @@ def _replace_address(column: sa.Column[str], old: str, new: str) -> sa.Update:
     return _replace_prefix(column, old, new).where(is_complete)
 
 
-def take_in(session: Session, platform: str, workspace: str, organisation: str) -> None:
+def migrate_workspace(session: Session, platform: str, workspace: str, organization: str) -> None:
     """Move all addresses of a workspace to its organisation, unless no account has the workspace's id."""
-    old, new = f"{platform}:{workspace}/", f"{platform}:{organisation}/"
+    old, new = f"{platform}:{workspace}/", f"{platform}:{organization}/"
     if session.exec(_replace_prefix(ACCOUNT.c.ref, old, new)).rowcount:
-        for column in (*_CHANNEL_COLUMNS, *_LINK_COLUMNS, MARK.c.space, CHANNEL.c.listed_in, TOKEN.c.account):
+        for column in (
+            *_CHANNEL_COLUMNS,
+            *_LINK_COLUMNS,
+            ROLE_MAPPING.c.workspace,
+            CHANNEL.c.listed_workspace,
+            API_TOKEN.c.account,
+        ):
             session.exec(_replace_prefix(column, old, new))
 
 
@@ -57,16 +68,18 @@ def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
     for column in _CHANNEL_COLUMNS:
         session.exec(_replace_address(column, old_address, new_address))
     session.exec(
-        sa.update(CHANNEL).where(CHANNEL.c.channel == new_address).values(shared_address=people.room(new))
+        sa.update(CHANNEL)
+        .where(CHANNEL.c.address == new_address)
+        .values(shared_address=people.get_shared_address(new))
     )
 
     # Members who had left the old channel have left the new one.
     departed = (
         sa.select(MEMBERSHIP.c.person_id)
         .join(CHANNEL, CHANNEL.c.group_id == MEMBERSHIP.c.group_id)
-        .where(CHANNEL.c.channel == new_address, MEMBERSHIP.c.gone_at.is_not(None))
+        .where(CHANNEL.c.address == new_address, MEMBERSHIP.c.deactivated_at.is_not(None))
     )
-    accounts = sa.select(ACCOUNT.c.id, ACCOUNT.c.gone_from).where(ACCOUNT.c.person_id.in_(departed))
+    accounts = sa.select(ACCOUNT.c.id, ACCOUNT.c.left_channels).where(ACCOUNT.c.person_id.in_(departed))
     for account_id, channels in session.exec(accounts.with_for_update()).all():
         if old_address in channels:
             moved = tuple(new_address if channel == old_address else channel for channel in channels)
@@ -81,7 +94,7 @@ def rename_account(session: Session, old: AccountRef, new: AccountRef) -> None:
         session.exec(_replace_address(column, str(ChannelRef.private(old)), str(ChannelRef.private(new))))
 
 
-def accounts_in(session: Session, place: str) -> list[AccountRef]:
+def list_workspace_accounts(session: Session, address_prefix: str) -> list[AccountRef]:
     """List the known accounts of a workspace, given the prefix of its addresses."""
-    query = sa.select(ACCOUNT.c.ref).where(begins(ACCOUNT.c.ref, place)).order_by(ACCOUNT.c.id)
+    query = sa.select(ACCOUNT.c.ref).where(has_prefix(ACCOUNT.c.ref, address_prefix)).order_by(ACCOUNT.c.id)
     return [AccountRef.parse(ref) for ref in session.scalars(query)]

@@ -15,18 +15,18 @@ from storage.engine.outbox import (
     OUTBOX,
     OutboxRow,
     OutboxState,
-    drop,
+    delete_message,
     enqueue_card,
     enqueue_message,
 )
-from storage.groups.tables import CHANNEL, IS_COORDINATOR, in_own_groups
+from storage.groups.tables import CHANNEL, IS_COORDINATOR, select_in_own_groups
 
-LOST = (DeliveryFailure.NO_CHANNEL, DeliveryFailure.ARCHIVED, DeliveryFailure.POSTS_ONLY)
+CHANNEL_LOST_FAILURES = (DeliveryFailure.NO_CHANNEL, DeliveryFailure.ARCHIVED, DeliveryFailure.POSTS_ONLY)
 """The failures after which a group needs another channel."""
-GIVEN_UP = IS_UNSENT & ((OUTBOX.c.state == OutboxState.PARKED) | IS_HELD)
+IS_FAILED = IS_UNSENT & ((OUTBOX.c.state == OutboxState.DEAD_LETTER) | IS_HELD)
 """Dead letters, and blocked messages that are still retried. `IS_UNSENT` lets an index skip all sent cards."""
-IN_OWN_HOMES = in_own_groups(CHANNEL, IS_COORDINATOR).join(
-    OUTBOX, (OUTBOX.c.address == CHANNEL.c.channel) & GIVEN_UP
+INBOX_QUERY = select_in_own_groups(CHANNEL, IS_COORDINATOR).join(
+    OUTBOX, (OUTBOX.c.address == CHANNEL.c.address) & IS_FAILED
 )
 """The inbox query for failed messages in the groups that the person coordinates."""
 
@@ -36,16 +36,16 @@ class ChannelFailure(NamedTuple):
 
     address: str
     is_given_up: bool
-    trouble: str
+    reason: str
 
 
-def in_homes(session: Session, group_id: int) -> list[ChannelFailure]:
+def list_channel_failures(session: Session, group_id: int) -> list[ChannelFailure]:
     """List the delivery failures in a group's channels, by address and reason."""
-    failure = OUTBOX.c.address, OUTBOX.c.trouble
+    failure = OUTBOX.c.address, OUTBOX.c.failure
     query = (
-        sa.select(*failure, sa.func.count().filter(OUTBOX.c.state == OutboxState.PARKED))
-        .join_from(OUTBOX, CHANNEL, CHANNEL.c.channel == OUTBOX.c.address)
-        .where(GIVEN_UP, CHANNEL.c.group_id == group_id)
+        sa.select(*failure, sa.func.count().filter(OUTBOX.c.state == OutboxState.DEAD_LETTER))
+        .join_from(OUTBOX, CHANNEL, CHANNEL.c.address == OUTBOX.c.address)
+        .where(IS_FAILED, CHANNEL.c.group_id == group_id)
         .group_by(*failure)
         .order_by(*failure)
     )
@@ -53,39 +53,41 @@ def in_homes(session: Session, group_id: int) -> list[ChannelFailure]:
     return [ChannelFailure(address, dead_letters > 0, reason) for address, reason, dead_letters in rows]
 
 
-def retry_dead_letters(session: Session, address: str, at: datetime, only: str = "") -> int:
+def retry_dead_letters(session: Session, address: str, now: datetime, only_failure: str = "") -> int:
     """Retry the failed messages to an address, and return their number.
 
     A message that was deleted on the platform is queued as a new one, with a new nonce. If `only_failure` is given,
     just the messages that failed for that reason are retried.
     """
-    query = select(OutboxRow).where(GIVEN_UP, OutboxRow.address == address).order_by(col(OutboxRow.id))
+    query = select(OutboxRow).where(IS_FAILED, OutboxRow.address == address).order_by(col(OutboxRow.id))
     failed = session.exec(query.execution_options(populate_existing=True))
     # Filtered here, because a condition on `failure` makes PostgreSQL prefer an index without the address.
-    messages = [message for message in failed if not only or message.trouble == only]
+    messages = [message for message in failed if not only_failure or message.failure == only_failure]
     for message in messages:
-        if message.trouble == DeliveryFailure.DELETED:
-            drop(session, message.id)
-            (enqueue_card if message.card else enqueue_message)(
-                session, message.kind, message.subject, address, at
+        if message.failure == DeliveryFailure.DELETED:
+            delete_message(session, message.id)
+            (enqueue_card if message.is_card else enqueue_message)(
+                session, message.kind, message.subject, address, now
             )
             continue
-        session.promised = True
-        session.posts.append(QueuedMessage(message.kind, message.subject, address, at, is_edit=message.card))
+        session.wakes_scheduler = True
+        session.queued_messages.append(
+            QueuedMessage(message.kind, message.subject, address, now, is_edit=message.is_card)
+        )
         # A statement, not an assignment: a dispatcher may have sent and deleted a blocked message meanwhile.
         retry = update(OutboxRow).where(col(OutboxRow.id) == message.id)
-        if message.trouble == DeliveryFailure.DOUBTFUL:
+        if message.failure == DeliveryFailure.UNCERTAIN:
             retry = retry.values(uncertain_at=None)
         session.exec(
-            retry.values(state=OutboxState.PENDING, is_stale=True, not_before=at, attempts=0, failure="")
+            retry.values(state=OutboxState.PENDING, is_stale=True, not_before=now, attempts=0, failure="")
         )
     return len(messages)
 
 
-def forget(session: Session, before: datetime) -> None:
+def purge_dead_letters(session: Session, before: datetime) -> None:
     """Purge the dead letters that were given up before a given time."""
     session.exec(
         delete(OutboxRow).where(
-            col(OutboxRow.state) == OutboxState.PARKED, col(OutboxRow.not_before) < before
+            col(OutboxRow.state) == OutboxState.DEAD_LETTER, col(OutboxRow.not_before) < before
         )
     )

@@ -8,25 +8,25 @@ from sqlmodel import Field, col, delete, update
 
 from bot.i18n import Text
 from bot.ports import Draft
-from storage.db.base import Model, StoredText, datetime_column, personal_column, table
+from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
-DRAFTS_LIVE = timedelta(hours=24)
-DONE_LIVES = timedelta(days=7)
+DRAFT_RETENTION = timedelta(hours=24)
+REQUEST_RETENTION = timedelta(days=7)
 """How long a repeated request is recognised. Platforms redeliver within minutes; a week covers a long downtime."""
-WORDS_LIVE = timedelta(hours=1)
+REPLY_RETENTION = timedelta(hours=1)
 """How long the reply itself is kept. It may contain names and votes."""
 
 
-class RequestRow(Model, table=True):
+class HandledRequest(Model, table=True):
     """A request that changed something, and must not be executed again."""
 
     __tablename__ = "handled_request"
 
     id: StoredText = Field(primary_key=True)
-    at: datetime = datetime_column(index=True)
-    answer: StoredText
+    created_at: datetime = datetime_column(index=True)
+    reply: StoredText
     """The packed reply. Empty once it has expired."""
 
 
@@ -38,68 +38,70 @@ class DraftRow(Model, table=True):
     key: str = Field(primary_key=True)
     account: str = personal_column(Text("forms that you have not sent, and how to undo your last steps"))
     path: str
-    given: str
+    arguments: str
     """The arguments, as a JSON object."""
-    at: datetime = datetime_column(index=True)
+    created_at: datetime = datetime_column(index=True)
 
 
-REQUEST, DRAFT = table(RequestRow), table(DraftRow)
+HANDLED_REQUEST, DRAFT = get_table(HandledRequest), get_table(DraftRow)
 
 # Every command runs these statements, so they are built once.
-_INSERT_REQUEST = sa.insert(REQUEST)
-_RECALL = sa.select(REQUEST.c.answer).where(REQUEST.c.id == sa.bindparam("request"))
-ANSWER = _RECALL.scalar_subquery()
+_INSERT_REQUEST = sa.insert(HANDLED_REQUEST)
+_SELECT_REPLY = sa.select(HANDLED_REQUEST.c.reply).where(HANDLED_REQUEST.c.id == sa.bindparam("request"))
+STORED_REPLY = _SELECT_REPLY.scalar_subquery()
 """The stored reply to the request with the id `:request`, as a column of another query."""
 
 
-def recall(session: Session, request_id: str) -> str | None:
+def find_stored_reply(session: Session, request_id: str) -> str | None:
     """Return the stored reply to a request, which may be earlier in the same batch.
 
     Returns:
         None if the request is new, and an empty string if it was executed but its reply has expired.
     """
-    known: dict[str, str | None] = session.shared.setdefault(recall, {})
-    return known[request_id] if request_id in known else session.scalar(_RECALL, {"request": request_id})
-
-
-def looked_up(session: Session, request_id: str, answer: str | None) -> None:
-    """Cache what another query has read through `STORED_REPLY`, which saves `find_stored_reply` a statement."""
-    session.shared.setdefault(recall, {}).setdefault(request_id, answer)
-
-
-def remember(session: Session, request_id: str, at: datetime, answer: str) -> None:
-    """Store the reply to a request at the end of the batch."""
-    session.shared.setdefault(recall, {})[request_id] = answer
-    session.defer(_INSERT_REQUEST, {"id": request_id, "created_at": at, "reply": answer})
-
-
-def keep_draft(session: Session, key: str, draft: Draft, at: datetime) -> None:
-    """Store a draft at the end of the batch, replacing any with the same key."""
-    arguments = json.dumps(dict(draft.given), ensure_ascii=False)
-    session.defer(
-        upsert(session, DraftRow),
-        {"key": key, "account": draft.account, "path": draft.path, "arguments": arguments, "created_at": at},
+    known: dict[str, str | None] = session.batch_state.setdefault(find_stored_reply, {})
+    return (
+        known[request_id] if request_id in known else session.scalar(_SELECT_REPLY, {"request": request_id})
     )
 
 
-def draft(session: Session, key: str, account: str, at: datetime) -> Draft | None:
+def cache_stored_reply(session: Session, request_id: str, reply: str | None) -> None:
+    """Cache what another query has read through `STORED_REPLY`, which saves `find_stored_reply` a statement."""
+    session.batch_state.setdefault(find_stored_reply, {}).setdefault(request_id, reply)
+
+
+def store_reply(session: Session, request_id: str, now: datetime, reply: str) -> None:
+    """Store the reply to a request at the end of the batch."""
+    session.batch_state.setdefault(find_stored_reply, {})[request_id] = reply
+    session.defer(_INSERT_REQUEST, {"id": request_id, "created_at": now, "reply": reply})
+
+
+def save_draft(session: Session, key: str, draft: Draft, now: datetime) -> None:
+    """Store a draft at the end of the batch, replacing any with the same key."""
+    arguments = json.dumps(dict(draft.arguments), ensure_ascii=False)
+    session.defer(
+        upsert(session, DraftRow),
+        {"key": key, "account": draft.account, "path": draft.path, "arguments": arguments, "created_at": now},
+    )
+
+
+def find_draft(session: Session, key: str, account: str, now: datetime) -> Draft | None:
     """Return a draft, or None if it has expired or belongs to another account."""
     if session.writes:
         session.write_deferred()
     row = session.get(DraftRow, key, populate_existing=True)
-    if row is None or row.account != account or row.at <= at - DRAFTS_LIVE:
+    if row is None or row.account != account or row.created_at <= now - DRAFT_RETENTION:
         return None
-    return Draft(row.account, row.path, json.loads(row.given), row.at)
+    return Draft(row.account, row.path, json.loads(row.arguments), row.created_at)
 
 
-def forget_words(session: Session, since: datetime, before: datetime) -> None:
+def clear_replies(session: Session, since: datetime, before: datetime) -> None:
     """Clear the stored replies to the requests of a time range."""
-    in_range = col(RequestRow.at) >= since, col(RequestRow.at) < before
-    session.exec(update(RequestRow).where(*in_range, col(RequestRow.answer) != "").values(reply=""))
+    in_range = col(HandledRequest.created_at) >= since, col(HandledRequest.created_at) < before
+    session.exec(update(HandledRequest).where(*in_range, col(HandledRequest.reply) != "").values(reply=""))
 
 
-def forget(session: Session, at: datetime, since: datetime) -> None:
+def purge_expired(session: Session, now: datetime, since: datetime) -> None:
     """Purge expired replies, requests and drafts. `since` is the time of the previous purge."""
-    forget_words(session, since - WORDS_LIVE, at - WORDS_LIVE)
-    session.exec(delete(RequestRow).where(col(RequestRow.at) < at - DONE_LIVES))
-    session.exec(delete(DraftRow).where(col(DraftRow.at) < at - DRAFTS_LIVE))
+    clear_replies(session, since - REPLY_RETENTION, now - REPLY_RETENTION)
+    session.exec(delete(HandledRequest).where(col(HandledRequest.created_at) < now - REQUEST_RETENTION))
+    session.exec(delete(DraftRow).where(col(DraftRow.created_at) < now - DRAFT_RETENTION))

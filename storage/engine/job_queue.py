@@ -7,11 +7,11 @@ from datetime import datetime, timedelta
 
 from bot.addresses import WEB_PREFIX, MessageRef
 from bot.errors import DeliveryFailure
-from bot.models.delivery_log import Reason
+from bot.models.delivery_log import DeliveryReason
 from bot.models.interactions import MessageContent
-from bot.ports import MISSED, DueTimes, Outage, OutboxMessage, Priority, Timer
+from bot.ports import OUTAGE_SUMMARY_KIND, DueTimes, Outage, OutboxMessage, Priority, ScheduledJob
 from storage.account import delivery_log, email_changes, linking, notifications
-from storage.db.base import ALWAYS
+from storage.db.base import EPOCH
 from storage.db.session import Session
 from storage.db.store import Store
 from storage.engine import dead_letters, idempotency, outages, outbox, sent_emails, vault
@@ -27,12 +27,12 @@ REPLAN_DELAY = timedelta(days=1)
 _LANE = "jobs"
 
 
-class StoredJobs:
+class DatabaseJobQueue:
     """The database implementation of `bot.ports.JobQueue`."""
 
     def __init__(self, store: Store) -> None:
         self._store = store
-        self._purged_at = ALWAYS
+        self._purged_at = EPOCH
 
     async def find_due_times(self, platforms: Collection[str]) -> DueTimes:
         """Return when the next job and the platforms' next messages are due, and the current outages."""
@@ -41,22 +41,22 @@ class StoredJobs:
             messages = {
                 (platform, priority): due_at
                 for platform in platforms
-                for priority, due_at in outbox.find_message_due_times(session, platform).items()
+                for priority, due_at in outbox.get_message_due_times(session, platform).items()
             }
-            next_job_at = min(outbox.find_timer_due_times(session).values(), default=None)
-            return DueTimes(next_job_at, messages, outages.present(session))
+            next_job_at = min(outbox.get_job_due_times(session).values(), default=None)
+            return DueTimes(next_job_at, messages, outages.list_outages(session))
 
         return await self._store.read(find)
 
     # Jobs
 
-    async def claim_timers(self, now: datetime, limits: Mapping[Priority, int]) -> Sequence[Timer]:
+    async def claim_jobs(self, now: datetime, limits: Mapping[Priority, int]) -> Sequence[ScheduledJob]:
         """Lease due jobs of the most urgent priority that has any, oldest first."""
-        return await self._store.write(lambda session: outbox.claim_timers(session, now, limits), lane=_LANE)
+        return await self._store.write(lambda session: outbox.claim_jobs(session, now, limits), lane=_LANE)
 
-    async def postpone_timer(self, timer_id: int, until: datetime) -> None:
+    async def postpone_job(self, job_id: int, until: datetime) -> None:
         """Retry a failed job at `until`."""
-        await self._store.write(lambda session: outbox.postpone_timer(session, timer_id, until), lane=_LANE)
+        await self._store.write(lambda session: outbox.postpone_job(session, job_id, until), lane=_LANE)
 
     # Messages
 
@@ -66,19 +66,21 @@ class StoredJobs:
         limits: Mapping[Priority, int],
         platform: str,
         busy: Collection[str] = (),
-        answered: Collection[str] = (),
+        probed: Collection[str] = (),
     ) -> tuple[Sequence[OutboxMessage], Sequence[Outage]]:
         """Lease a platform's due messages, after combining those that an outage delayed into summaries."""
 
         def claim(session: Session) -> tuple[Sequence[OutboxMessage], Sequence[Outage]]:
             current = [
-                outage for outage in outages.present(session) if outage.place.startswith(f"{platform}:")
+                outage
+                for outage in outages.list_outages(session)
+                if outage.address_prefix.startswith(f"{platform}:")
             ]
-            to_probe = {outage.place for outage in current if outage.until <= now}
-            if not to_probe <= set(answered):
+            to_probe = {outage.address_prefix for outage in current if outage.retry_at <= now}
+            if not to_probe <= set(probed):
                 return (), current
             for address_prefix in (*to_probe, *outbox.list_long_blocked_channels(session, now, platform)):
-                outages.gather(session, address_prefix, now)
+                outages.summarize_due_messages(session, address_prefix, now)
             return outbox.claim_messages(session, now, limits, platform, busy), current
 
         return await self._store.write(claim, lane=_LANE)
@@ -86,26 +88,26 @@ class StoredJobs:
     async def mark_sent(
         self,
         message: OutboxMessage,
-        posted: MessageRef,
-        view: MessageContent,
+        message_ref: MessageRef,
+        content: MessageContent,
         now: datetime,
         next_edit_at: datetime,
     ) -> None:
         """Record a successful post or edit, update the delivery log, and release the channel's held messages."""
 
         def mark(session: Session) -> None:
-            if message.card:
-                outbox.card_sent(session, message.id, str(posted), next_edit_at)
+            if message.is_card:
+                outbox.mark_card_sent(session, message.id, str(message_ref), next_edit_at)
             else:
-                outbox.drop(session, message.id)
-            if message.posted is None:
+                outbox.delete_message(session, message.id)
+            if message.message_ref is None:
                 for subject in _list_carried_subjects(session, message):
-                    delivery_log.mark_sent(session, subject, message.address, view.mentioned, now)
-                outbox.release(session, message.address, next_edit_at)
-                if view.once_posted:
-                    outbox.schedule_job(session, view.once_posted, message.subject, next_edit_at)
-            if view.deleted_after is not None:
-                outbox.remove(session, posted, message.address, now + view.deleted_after)
+                    delivery_log.mark_sent(session, subject, message.address, content.mentioned, now)
+                outbox.release_held_messages(session, message.address, next_edit_at)
+                if content.on_posted_command:
+                    outbox.schedule_job(session, content.on_posted_command, message.subject, next_edit_at)
+            if content.delete_after is not None:
+                outbox.enqueue_deletion(session, message_ref, message.address, now + content.delete_after)
 
         await self._store.write(mark, lane=_LANE)
 
@@ -113,9 +115,9 @@ class StoredJobs:
         """Replace a card that can no longer be edited with a new one."""
 
         def repost(session: Session) -> None:
-            outbox.drop(session, message.id)
-            if message.posted is not None:
-                outbox.remove(session, message.posted, message.address, now)
+            outbox.delete_message(session, message.id)
+            if message.message_ref is not None:
+                outbox.enqueue_deletion(session, message.message_ref, message.address, now)
             session.write_deferred()
             outbox.enqueue_card(session, message.kind, message.subject, message.address, now)
 
@@ -127,7 +129,7 @@ class StoredJobs:
         def drop(session: Session) -> None:
             for subject in _list_carried_subjects(session, message):
                 delivery_log.mark_sent(session, subject, message.address, (), now)
-            outbox.drop(session, message.id)
+            outbox.delete_message(session, message.id)
 
         await self._store.write(drop, lane=_LANE)
 
@@ -136,11 +138,13 @@ class StoredJobs:
         await self._store.write(lambda session: outbox.release_lease(session, message.id), lane=_LANE)
 
     async def postpone_message(
-        self, message: OutboxMessage, until: datetime, doubted_at: datetime | None, *, counted: bool
+        self, message: OutboxMessage, until: datetime, uncertain_at: datetime | None, *, counted: bool
     ) -> None:
         """Retry a message at `until`."""
         await self._store.write(
-            lambda session: outbox.postpone(session, message.id, until, doubted_at, counted=counted),
+            lambda session: outbox.postpone_message(
+                session, message.id, until, uncertain_at, counted=counted
+            ),
             lane=_LANE,
         )
 
@@ -149,18 +153,19 @@ class StoredJobs:
     ) -> None:
         """Retry a message at `until`, or as soon as the bot may write in its channel again."""
         await self._store.write(
-            lambda session: outbox.hold(session, message.id, until, str(reason), counted=counted), lane=_LANE
+            lambda session: outbox.hold_message(session, message.id, until, str(reason), counted=counted),
+            lane=_LANE,
         )
 
     async def give_up_message(self, message: OutboxMessage, reason: str, now: datetime) -> None:
         """Make a message a dead letter, and log its notifications as failed."""
 
         def give_up(session: Session) -> None:
-            outbox.park(session, message.id, reason[:500], now)
-            if reason == DeliveryFailure.CLOSED:
-                outbox.schedule_job(session, notifications.REFUSED, message.address, now)
-            elif message.kind == notifications.DAILY and message.posted is None:
-                delivery_log.wake(session, int(message.subject.partition("/")[0]), now + REPLAN_DELAY)
+            outbox.give_up_message(session, message.id, reason[:500], now)
+            if reason == DeliveryFailure.RECIPIENT_REFUSED:
+                outbox.schedule_job(session, notifications.REFUSED_JOB, message.address, now)
+            elif message.kind == notifications.DAILY_MESSAGE_KIND and message.message_ref is None:
+                delivery_log.wake_planner(session, int(message.subject.partition("/")[0]), now + REPLAN_DELAY)
             for subject in _list_carried_subjects(session, message):
                 delivery_log.mark_failed(
                     session, subject, message.address, _get_failure_reason(message, reason), now
@@ -170,16 +175,20 @@ class StoredJobs:
 
     # Outages
 
-    async def record_outage(self, place: str, reason: str, started_at: datetime, now: datetime) -> Outage:
+    async def record_outage(
+        self, address_prefix: str, reason: str, started_at: datetime, now: datetime
+    ) -> Outage:
         """Record a failed attempt, and postpone all messages for the address prefix."""
         return await self._store.write(
-            lambda session: outages.begin(session, place, reason, started_at, now), lane=_LANE
+            lambda session: outages.record_outage(session, address_prefix, reason, started_at, now),
+            lane=_LANE,
         )
 
     async def end_outage(self, outage: Outage) -> None:
         """End an outage, unless another attempt has failed in the meantime."""
         await self._store.write(
-            lambda session: outages.end(session, outage.place, outage.tried_at), lane=_LANE
+            lambda session: outages.end_outage(session, outage.address_prefix, outage.last_attempt_at),
+            lane=_LANE,
         )
 
     # Maintenance
@@ -188,7 +197,7 @@ class StoredJobs:
         """Requeue unfinished work, and schedule a restart of the secret polls whose key is missing."""
 
         def recover(session: Session) -> None:
-            if self._store.database.sqlite:  # No other instance can hold a lease.
+            if self._store.database.is_sqlite:  # No other instance can hold a lease.
                 outbox.release_all_leases(session)
             outbox.requeue_abandoned(session, now)
             _renew_polls_without_key(session, now)
@@ -197,11 +206,11 @@ class StoredJobs:
 
     async def recover_leases(self, now: datetime) -> None:
         """Requeue messages whose lease has expired. After a reconnection, also look for missing poll keys."""
-        has_reconnected = self._store.reconnected()
+        has_reconnected = self._store.has_reconnected()
 
         def recover(session: Session) -> None:
             # Another instance may have closed a secret poll, whose key must leave this one's files too.
-            session.changes_secrets = not self._store.database.sqlite
+            session.changes_secrets = not self._store.database.is_sqlite
             if has_reconnected:
                 _renew_polls_without_key(session, now)
             outbox.requeue_abandoned(session, now)
@@ -213,31 +222,37 @@ class StoredJobs:
         since, self._purged_at = self._purged_at, now
 
         def purge(session: Session) -> None:
-            outages.forget(session, now - OUTAGE_SUMMARY_RETENTION)
-            dead_letters.forget(session, now - DEAD_LETTER_RETENTION)
-            idempotency.forget(session, now, since)
-            linking.forget(session, now - LINK_CODE_RETENTION)
-            sent_emails.forget(session, now)
-            email_changes.purge(session, now)
-            delivery_log.purge(session, now - delivery_log.RETENTION)
-            vault.forget_ended(session, now)
+            outages.purge_summaries(session, now - OUTAGE_SUMMARY_RETENTION)
+            dead_letters.purge_dead_letters(session, now - DEAD_LETTER_RETENTION)
+            idempotency.purge_expired(session, now, since)
+            linking.purge_expired(session, now - LINK_CODE_RETENTION)
+            sent_emails.purge_expired(session, now)
+            email_changes.purge_expired(session, now)
+            delivery_log.purge_notifications(session, now - delivery_log.RETENTION)
+            vault.purge_expired(session, now)
 
         await self._store.write(purge, lane=_LANE)
 
 
 def _list_carried_subjects(session: Session, message: OutboxMessage) -> list[str]:
     """List the subjects under which the delivery log knows a message. An outage summary carries several."""
-    if message.kind == MISSED:
-        return [subject for _, subject in outages.missed(session, message.address, message.subject)]
+    if message.kind == OUTAGE_SUMMARY_KIND:
+        return [
+            subject for _, subject in outages.list_missed_messages(session, message.address, message.subject)
+        ]
     return [message.subject]
 
 
-def _get_failure_reason(message: OutboxMessage, trouble: str) -> Reason:
-    if trouble == DeliveryFailure.CLOSED:
-        return Reason.BOUNCED if message.address.startswith(WEB_PREFIX) else Reason.BLOCKED
-    return Reason.NO_SHARED_SERVER if trouble == DeliveryFailure.NO_SHARED_SERVER else Reason.REJECTED
+def _get_failure_reason(message: OutboxMessage, failure: str) -> DeliveryReason:
+    if failure == DeliveryFailure.RECIPIENT_REFUSED:
+        return DeliveryReason.BOUNCED if message.address.startswith(WEB_PREFIX) else DeliveryReason.BLOCKED
+    return (
+        DeliveryReason.NO_SHARED_SERVER
+        if failure == DeliveryFailure.NO_SHARED_SERVER
+        else DeliveryReason.REJECTED
+    )
 
 
 def _renew_polls_without_key(session: Session, now: datetime) -> None:
-    for key in secret_ballots.lost(session):
+    for key in secret_ballots.list_polls_without_secret(session):
         outbox.schedule_job(session, "poll renew", key, now + SECRET_RECOVERY_DELAY)

@@ -9,23 +9,23 @@ from sqlmodel import Field, col, delete, func, select, update
 
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
-from bot.ports import MISSED, Outage
-from storage.db.base import Model, StoredText, datetime_column, table
+from bot.ports import OUTAGE_SUMMARY_KIND, Outage
+from storage.db.base import Model, StoredText, datetime_column, get_table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.engine.outbox import (
+    DELETION_KIND,
     IS_CARD,
     IS_UNSENT,
     OUTBOX,
-    REMOVED,
+    JobRow,
     OutboxRow,
     OutboxState,
-    TimerRow,
     enqueue_card,
 )
-from storage.groups.tables import CHANNEL, IS_COORDINATOR, MEMBERSHIP, begins, in_own_groups
+from storage.groups.tables import CHANNEL, IS_COORDINATOR, MEMBERSHIP, has_prefix, select_in_own_groups
 
-SHORTEST, LONGEST = 2, 300
+MIN_DELAY_SECONDS, MAX_DELAY_SECONDS = 2, 300
 """The first and the maximum delay before a platform is tried again, in seconds."""
 
 
@@ -34,21 +34,21 @@ class OutageRow(Model, table=True):
 
     __tablename__ = "outage"
 
-    place: StoredText = Field(primary_key=True)
-    since: datetime = datetime_column()
+    address_prefix: StoredText = Field(primary_key=True)
+    started_at: datetime = datetime_column()
     tried_at: datetime = datetime_column()
-    pause: int
+    delay_seconds: int
     """Seconds from `tried_at` until the next attempt."""
-    why: StoredText
+    reason: StoredText
 
 
-OUTAGE: Final = table(OutageRow)
-_CURRENT = sa.select(OUTAGE).order_by(OUTAGE.c.since)  # The dispatcher runs it after each command.
+OUTAGE: Final = get_table(OutageRow)
+_CURRENT = sa.select(OUTAGE).order_by(OUTAGE.c.started_at)  # The dispatcher runs it after each command.
 
 
 _POSTPONE_MESSAGES = (
     sa.update(OUTBOX)
-    .where(begins(OUTBOX.c.address, sa.bindparam("prefix", type_=sa.String)))
+    .where(has_prefix(OUTBOX.c.address, sa.bindparam("prefix", type_=sa.String)))
     .where(OUTBOX.c.state == OutboxState.PENDING, OUTBOX.c.not_before < sa.bindparam("until"))
     .values(not_before=sa.bindparam("until"))
 )
@@ -59,59 +59,70 @@ def _make_outage(row: sa.Row[*tuple[Any, ...]]) -> Outage:
     return Outage(address_prefix, started_at, tried_at, tried_at + timedelta(seconds=delay_seconds), reason)
 
 
-def present(session: Session) -> list[Outage]:
+def list_outages(session: Session) -> list[Outage]:
     """List the current outages, oldest first."""
     return [_make_outage(row) for row in session.exec(_CURRENT).all()]
 
 
-def begin(session: Session, place: str, why: str, began: datetime, at: datetime) -> Outage:
+def record_outage(
+    session: Session, address_prefix: str, reason: str, started_at: datetime, now: datetime
+) -> Outage:
     """Record that an attempt which started at `started_at` has failed, and postpone the platform's messages.
 
     Each failure doubles the delay. Concurrent attempts count as one.
     """
-    known = next((outage for outage in present(session) if outage.place == place), None)
-    if known is not None and known.tried_at >= began:
+    known = next(
+        (outage for outage in list_outages(session) if outage.address_prefix == address_prefix), None
+    )
+    if known is not None and known.last_attempt_at >= started_at:
         return known
-    since, delay_seconds = at, SHORTEST
+    since, delay_seconds = now, MIN_DELAY_SECONDS
     if known is not None:
-        since, delay_seconds = known.since, min(2 * (known.until - known.tried_at).seconds, LONGEST)
+        since, delay_seconds = (
+            known.started_at,
+            min(2 * (known.retry_at - known.last_attempt_at).seconds, MAX_DELAY_SECONDS),
+        )
     # An upsert, because another instance may be recording the same outage.
     session.exec(
         upsert(session, OutageRow),
         params={
-            "address_prefix": place,
+            "address_prefix": address_prefix,
             "started_at": since,
-            "tried_at": at,
+            "tried_at": now,
             "delay_seconds": delay_seconds,
-            "reason": why[:500],
+            "reason": reason[:500],
         },
     )
-    until = at + timedelta(seconds=delay_seconds)
-    session.exec(_POSTPONE_MESSAGES, params={"prefix": place, "until": until})
-    return Outage(place, since, at, until, why)
+    until = now + timedelta(seconds=delay_seconds)
+    session.exec(_POSTPONE_MESSAGES, params={"prefix": address_prefix, "until": until})
+    return Outage(address_prefix, since, now, until, reason)
 
 
-def end(session: Session, place: str, tried_at: datetime) -> None:
+def end_outage(session: Session, address_prefix: str, tried_at: datetime) -> None:
     """End an outage, unless another attempt has failed since `tried_at`."""
-    session.exec(delete(OutageRow).where(col(OutageRow.place) == place, col(OutageRow.tried_at) == tried_at))
+    session.exec(
+        delete(OutageRow).where(
+            col(OutageRow.address_prefix) == address_prefix, col(OutageRow.tried_at) == tried_at
+        )
+    )
 
 
 # Outage summaries
 
 
-def gather(session: Session, place: str, at: datetime) -> None:
+def summarize_due_messages(session: Session, address_prefix: str, now: datetime) -> None:
     """Replace the due messages of each channel by one summary, if there are several.
 
     Cards are left alone, because they show the current state. So are private messages, deletions, and messages that
     may already have arrived.
     """
     due = select(OutboxRow.address, OutboxRow.id).where(
-        begins(OUTBOX.c.address, place),
+        has_prefix(OUTBOX.c.address, address_prefix),
         OutboxRow.state == OutboxState.PENDING,
-        ~col(OutboxRow.card),
-        OutboxRow.kind != REMOVED,
-        col(OutboxRow.doubted_at).is_(None),
-        OutboxRow.not_before <= at,
+        ~col(OutboxRow.is_card),
+        OutboxRow.kind != DELETION_KIND,
+        col(OutboxRow.uncertain_at).is_(None),
+        OutboxRow.not_before <= now,
     )
     rows = session.exec(due.order_by(OutboxRow.address, col(OutboxRow.id))).all()
     for address, messages in groupby(rows, key=lambda row: row[0]):
@@ -121,32 +132,34 @@ def gather(session: Session, place: str, at: datetime) -> None:
         known = _find_unsent_summary(session, address)
         if known is None and len(ids) == 1:
             continue
-        subject = known or at.isoformat()
+        subject = known or now.isoformat()
         session.exec(
             update(OutboxRow)
             .where(col(OutboxRow.id).in_(ids))
-            .values(state=OutboxState.LISTED, summary_subject=subject)
+            .values(state=OutboxState.SUMMARIZED, summary_subject=subject)
         )
-        enqueue_card(session, MISSED, subject, address, at)
+        enqueue_card(session, OUTAGE_SUMMARY_KIND, subject, address, now)
     session.write_deferred()
 
 
 def _find_unsent_summary(session: Session, address: str) -> str | None:
     query = select(OutboxRow.subject).where(
-        OutboxRow.kind == MISSED,
+        OutboxRow.kind == OUTAGE_SUMMARY_KIND,
         OutboxRow.address == address,
         OutboxRow.state == OutboxState.PENDING,
-        OutboxRow.posted == "",
+        OutboxRow.message_ref == "",
     )
     return session.exec(query.limit(1)).first()
 
 
-def missed(session: Session, address: str, subject: str) -> list[tuple[str, str]]:
+def list_missed_messages(session: Session, address: str, subject: str) -> list[tuple[str, str]]:
     """List the kind and subject of the messages in a summary, without duplicates and oldest first."""
     query = (
         select(OutboxRow.kind, OutboxRow.subject)
         .where(
-            OutboxRow.address == address, OutboxRow.state == OutboxState.LISTED, OutboxRow.listed == subject
+            OutboxRow.address == address,
+            OutboxRow.state == OutboxState.SUMMARIZED,
+            OutboxRow.summary_subject == subject,
         )
         .group_by(OutboxRow.kind, OutboxRow.subject)
         .order_by(func.min(OutboxRow.id))
@@ -155,49 +168,51 @@ def missed(session: Session, address: str, subject: str) -> list[tuple[str, str]
 
 
 @frozen
-class Backlog:
+class QueueBacklog:
     """The numbers of queued messages and of dead letters, and the due time of the earliest job."""
 
-    waiting: int
-    parked: int
+    queued: int
+    dead_letters: int
     stuck: int
     """The dead letters that are older than a given time."""
-    timer: datetime | None
+    next_job_at: datetime | None
 
 
-def backlog(session: Session, before: datetime) -> Backlog:
+def get_backlog(session: Session, before: datetime) -> QueueBacklog:
     """Measure the job queue. Messages that were given up by `before` count as stuck."""
     queued = select(func.count()).where(col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.SENDING)))
-    dead_letters = select(func.count()).where(OutboxRow.state == OutboxState.PARKED)
+    dead_letters = select(func.count()).where(OutboxRow.state == OutboxState.DEAD_LETTER)
     stuck = dead_letters.where(OutboxRow.not_before <= before)
-    next_job_at = select(func.min(TimerRow.due_at))
+    next_job_at = select(func.min(JobRow.due_at))
     query = sa.select(*(figure.scalar_subquery() for figure in (queued, dead_letters, stuck, next_job_at)))
-    return Backlog(*session.exec(query).one())
+    return QueueBacklog(*session.exec(query).one())
 
 
-def forget(session: Session, before: datetime) -> None:
+def purge_summaries(session: Session, before: datetime) -> None:
     """Purge the summaries that were sent before a given time, and the messages that they replaced."""
-    is_summary = col(OutboxRow.kind) == MISSED, IS_CARD
+    is_summary = col(OutboxRow.kind) == OUTAGE_SUMMARY_KIND, IS_CARD
     is_old = col(OutboxRow.not_before) < before
     # With `state = 'sent'`, SQLite would choose an index that reads every card.
     session.exec(delete(OutboxRow).where(*is_summary, ~IS_UNSENT, is_old))
-    is_orphan = col(OutboxRow.listed).not_in(select(OutboxRow.subject).where(*is_summary))
-    session.exec(delete(OutboxRow).where(col(OutboxRow.state) == OutboxState.LISTED, is_old, is_orphan))
+    is_orphan = col(OutboxRow.summary_subject).not_in(select(OutboxRow.subject).where(*is_summary))
+    session.exec(delete(OutboxRow).where(col(OutboxRow.state) == OutboxState.SUMMARIZED, is_old, is_orphan))
 
 
 # Notifying coordinators
 
 
-IN_OWN_GROUPS: Final = in_own_groups(CHANNEL, IS_COORDINATOR).join(
-    OUTAGE, begins(CHANNEL.c.channel, OUTAGE.c.place)
+INBOX_QUERY: Final = select_in_own_groups(CHANNEL, IS_COORDINATOR).join(
+    OUTAGE, has_prefix(CHANNEL.c.address, OUTAGE.c.address_prefix)
 )
 """The inbox query for outages in the groups that the person coordinates."""
 
 
-def of_coordinator(session: Session, person_id: int) -> list[Outage]:
+def list_for_coordinator(session: Session, person_id: int) -> list[Outage]:
     """List the outages that affect the groups a person coordinates, oldest first."""
-    own = sa.select(CHANNEL.c.channel).join(MEMBERSHIP, MEMBERSHIP.c.group_id == CHANNEL.c.group_id)
+    own = sa.select(CHANNEL.c.address).join(MEMBERSHIP, MEMBERSHIP.c.group_id == CHANNEL.c.group_id)
     concerned = own.where(
-        MEMBERSHIP.c.person_id == person_id, IS_COORDINATOR, begins(CHANNEL.c.channel, OUTAGE.c.place)
+        MEMBERSHIP.c.person_id == person_id,
+        IS_COORDINATOR,
+        has_prefix(CHANNEL.c.address, OUTAGE.c.address_prefix),
     )
     return [_make_outage(row) for row in session.exec(_CURRENT.where(concerned.exists())).all()]

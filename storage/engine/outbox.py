@@ -18,9 +18,17 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select, update
 
 from bot.addresses import MessageRef
-from bot.errors import HELD
-from bot.ports import OutboxMessage, PendingDelivery, Priority, QueuedMessage, Timer
-from storage.db.base import Model, StoredText, datetime_column, enum, is_one_of, personal_column, table
+from bot.errors import RECOVERABLE_FAILURES
+from bot.ports import OutboxMessage, PendingDelivery, Priority, QueuedMessage, ScheduledJob
+from storage.db.base import (
+    Model,
+    StoredText,
+    datetime_column,
+    enum_column,
+    get_table,
+    is_one_of,
+    personal_column,
+)
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore
 
@@ -35,13 +43,13 @@ class OutboxState(StrEnum):
     """Leased by a dispatcher."""
     SENT = "sent"
     """A card that is up to date. Other messages are deleted once they are sent."""
-    PARKED = "parked"
+    DEAD_LETTER = "parked"
     """Given up. It is not retried until someone resends it."""
-    LISTED = "listed"
+    SUMMARIZED = "listed"
     """Replaced by an outage summary."""
 
 
-class TimerRow(Model, table=True):
+class JobRow(Model, table=True):
     """A scheduled command. `kind` is its path, and `subject` the key of the entity that it acts on."""
 
     __tablename__ = "job"
@@ -54,7 +62,7 @@ class TimerRow(Model, table=True):
     kind: StoredText
     subject: StoredText
     due_at: datetime = datetime_column(index=True)
-    held_until: datetime = datetime_column()
+    available_at: datetime = datetime_column()
     """When it can be claimed. This is later than `due_at` after an error, and while it is leased."""
     priority: int = Priority.HIGH.value
 
@@ -80,41 +88,43 @@ class OutboxRow(Model, table=True):
     subject: StoredText
     address: str = personal_column()
     platform: StoredText
-    card: bool = False
-    state: OutboxState = enum(OutboxState, default=OutboxState.PENDING)
-    stale: bool = True
+    is_card: bool = False
+    state: OutboxState = enum_column(OutboxState, default=OutboxState.PENDING)
+    is_stale: bool = True
     """Whether its content has changed since the last attempt began."""
     priority: int = Priority.HIGH.value
     not_before: datetime = datetime_column()
     leased_until: datetime | None = datetime_column(default=None, nullable=True)
     """While it is being sent: when another instance may take over."""
-    tries: int = 0
-    doubted_at: datetime | None = datetime_column(default=None, nullable=True)
+    attempts: int = 0
+    uncertain_at: datetime | None = datetime_column(default=None, nullable=True)
     """The time of an attempt whose outcome is unknown."""
-    posted: str = personal_column(default="")
-    trouble: StoredText = ""
+    message_ref: str = personal_column(default="")
+    failure: StoredText = ""
     """Why it was given up, or is held: a `DeliveryFailure` or the text of an error."""
-    listed: StoredText = ""
+    summary_subject: StoredText = ""
     """The subject of the outage summary that replaces it (storage/engine/outages.py)."""
 
 
-TIMER = table(TimerRow)
-OUTBOX = table(OutboxRow)
+JOB = get_table(JobRow)
+OUTBOX = get_table(OutboxRow)
 _INSERT_OUTBOX = sa.insert(OUTBOX)
-REMOVED: Final = "removed"
+DELETION_KIND: Final = "removed"
 """The kind of outbox row that deletes a posted message."""
 IS_CARD: Final = sa.text("outbox.is_card")
 """Written as in the condition of `ix_outbox_card`. For `outbox.is_card = 1` SQLite would read all messages."""
-IS_HELD: Final = is_one_of(OUTBOX.c.trouble, map(str, HELD))
+IS_HELD: Final = is_one_of(OUTBOX.c.failure, map(str, RECOVERABLE_FAILURES))
 """Messages to a channel in which the bot may not write at present."""
-IS_UNSENT: Final = is_one_of(OUTBOX.c.state, (OutboxState.PENDING, OutboxState.SENDING, OutboxState.PARKED))
-_IS_SETTLED: Final = (OUTBOX.c.posted != "") | (OUTBOX.c.state == OutboxState.PARKED)
+IS_UNSENT: Final = is_one_of(
+    OUTBOX.c.state, (OutboxState.PENDING, OutboxState.SENDING, OutboxState.DEAD_LETTER)
+)
+_IS_SETTLED: Final = (OUTBOX.c.message_ref != "") | (OUTBOX.c.state == OutboxState.DEAD_LETTER)
 """Cards that were posted or given up."""
-LONG_SILENT = 3
+LONG_BLOCK_ATTEMPTS = 3
 """After this many attempts, a channel has been blocked for an hour or more."""
-LEASE = timedelta(seconds=60)
+LEASE_DURATION = timedelta(seconds=60)
 """How long an instance may work on a job or message before another can claim it."""
-_HAS_TROUBLE: Final = sa.text("outbox.failure <> ''")
+_HAS_FAILURE: Final = sa.text("outbox.failure <> ''")
 """Written as in the condition of `ix_outbox_failure`, so that SQLite uses that index."""
 
 
@@ -149,16 +159,16 @@ def _claim_most_urgent(
 
 # Jobs
 
-_TIMER = (TIMER.c.id, TIMER.c.kind, TIMER.c.subject, TIMER.c.due_at)
+_JOB_COLUMNS = (JOB.c.id, JOB.c.kind, JOB.c.subject, JOB.c.due_at)
 
 
 def schedule_job(
     session: Session, kind: str, subject: str, due_at: datetime, priority: Priority = Priority.HIGH
 ) -> None:
     """Run the command `kind` on the entity `subject` once, at `due_at`. Adding the same job twice has no effect."""
-    session.promised = True
+    session.wakes_scheduler = True
     session.exec(
-        insert_or_ignore(session, TimerRow, on=("kind", "subject", "due_at")),
+        insert_or_ignore(session, JobRow, on=("kind", "subject", "due_at")),
         params={
             "kind": kind,
             "subject": subject,
@@ -169,68 +179,66 @@ def schedule_job(
     )
 
 
-_CANCEL_TIMERS = sa.delete(TIMER).where(
-    TIMER.c.kind == sa.bindparam("kind"), TIMER.c.subject == sa.bindparam("subject")
+_CANCEL_JOBS = sa.delete(JOB).where(
+    JOB.c.kind == sa.bindparam("kind"), JOB.c.subject == sa.bindparam("subject")
 )
 
 
 def cancel_jobs(session: Session, kind: str, subject: str) -> None:
     """Delete all jobs of a kind for a subject."""
-    session.exec(_CANCEL_TIMERS, params={"kind": kind, "subject": subject})
+    session.exec(_CANCEL_JOBS, params={"kind": kind, "subject": subject})
 
 
-_LOCK_TIMER = sa.select(*_TIMER).where(TIMER.c.id == sa.bindparam("job_id")).with_for_update()
-_DELETE_TIMER = sa.delete(TIMER).where(TIMER.c.id == sa.bindparam("job_id"))
+_LOCK_JOB = sa.select(*_JOB_COLUMNS).where(JOB.c.id == sa.bindparam("job_id")).with_for_update()
+_DELETE_JOB = sa.delete(JOB).where(JOB.c.id == sa.bindparam("job_id"))
 
 
-def timer(session: Session, timer_id: int) -> Timer | None:
+def lock_job(session: Session, job_id: int) -> ScheduledJob | None:
     """Lock and return a job. Return None if it was cancelled, or another instance has already fired it."""
-    row = session.exec(_LOCK_TIMER, params={"job_id": timer_id}).first()
-    return Timer(*row) if row else None
+    row = session.exec(_LOCK_JOB, params={"job_id": job_id}).first()
+    return ScheduledJob(*row) if row else None
 
 
-def finish_timer(session: Session, timer_id: int) -> None:
+def finish_job(session: Session, job_id: int) -> None:
     """Delete a job that has fired."""
-    session.exec(_DELETE_TIMER, params={"job_id": timer_id})
+    session.exec(_DELETE_JOB, params={"job_id": job_id})
 
 
-def postpone_timer(session: Session, timer_id: int, until: datetime) -> None:
+def postpone_job(session: Session, job_id: int, until: datetime) -> None:
     """Keep a job from being claimed before a given time."""
-    session.exec(update(TimerRow).where(col(TimerRow.id) == timer_id).values(available_at=until))
+    session.exec(update(JobRow).where(col(JobRow.id) == job_id).values(available_at=until))
 
 
-_TIMER_DUE_TIMES = _select_per_priority(TIMER.c.held_until, TIMER.c.priority)
-_DUE_TIMERS = (
-    sa.select(TIMER.c.id)
-    .where(TIMER.c.priority == sa.bindparam("of_priority"), TIMER.c.held_until <= sa.bindparam("now"))
-    .order_by(TIMER.c.held_until, TIMER.c.id)
+_JOB_DUE_TIMES = _select_per_priority(JOB.c.available_at, JOB.c.priority)
+_DUE_JOBS = (
+    sa.select(JOB.c.id)
+    .where(JOB.c.priority == sa.bindparam("of_priority"), JOB.c.available_at <= sa.bindparam("now"))
+    .order_by(JOB.c.available_at, JOB.c.id)
     .limit(sa.bindparam("limit"))
     .with_for_update(skip_locked=True)
 )
-_LEASE_TIMERS = (
-    sa.update(TIMER)
-    .where(TIMER.c.id.in_(_DUE_TIMERS.scalar_subquery()))
+_LEASE_JOBS = (
+    sa.update(JOB)
+    .where(JOB.c.id.in_(_DUE_JOBS.scalar_subquery()))
     .values(available_at=sa.bindparam("until"))
-    .returning(*_TIMER)
+    .returning(*_JOB_COLUMNS)
 )
 
 
-def find_timer_due_times(session: Session) -> dict[Priority, datetime]:
+def get_job_due_times(session: Session) -> dict[Priority, datetime]:
     """Return when the next job of each priority can be claimed."""
-    return _by_priority(*session.exec(_TIMER_DUE_TIMES).one())
+    return _by_priority(*session.exec(_JOB_DUE_TIMES).one())
 
 
-def claim_timers(session: Session, now: datetime, limits: Mapping[Priority, int]) -> list[Timer]:
+def claim_jobs(session: Session, now: datetime, limits: Mapping[Priority, int]) -> list[ScheduledJob]:
     """Lease due jobs of the most urgent priority that has any, and return them oldest first."""
-    jobs = _claim_most_urgent(
-        find_timer_due_times(session), now, limits, partial(_lease_timers, session, now)
-    )
+    jobs = _claim_most_urgent(get_job_due_times(session), now, limits, partial(_lease_jobs, session, now))
     return sorted(jobs, key=lambda job: (job.due_at, job.id))
 
 
-def _lease_timers(session: Session, now: datetime, priority: int, limit: int) -> list[Timer]:
-    params = {"now": now, "until": now + LEASE, "of_priority": priority, "limit": limit}
-    return [Timer(*row) for row in session.exec(_LEASE_TIMERS, params=params).all()]
+def _lease_jobs(session: Session, now: datetime, priority: int, limit: int) -> list[ScheduledJob]:
+    params = {"now": now, "until": now + LEASE_DURATION, "of_priority": priority, "limit": limit}
+    return [ScheduledJob(*row) for row in session.exec(_LEASE_JOBS, params=params).all()]
 
 
 # Queueing messages
@@ -250,9 +258,9 @@ def _make_values(
     address: str,
     not_before: datetime,
     *,
-    card: bool = False,
+    is_card: bool = False,
     priority: Priority = Priority.HIGH,
-    posted: str = "",
+    message_ref: str = "",
 ) -> dict[str, object]:
     """Return the values of a new row. Deferred rows share one INSERT, so all must have the same keys."""
     return {
@@ -260,10 +268,10 @@ def _make_values(
         "subject": subject,
         "address": address,
         "platform": address.partition(":")[0],
-        "is_card": card,
+        "is_card": is_card,
         "not_before": not_before,
         "priority": priority.value,
-        "message_ref": posted,
+        "message_ref": message_ref,
     }
 
 
@@ -288,74 +296,91 @@ def _get_card_subject(subject: str) -> str:
 
 
 def enqueue_message(
-    session: Session, kind: str, subject: str, address: str, at: datetime, priority: Priority = Priority.HIGH
+    session: Session,
+    kind: str,
+    subject: str,
+    address: str,
+    not_before: datetime,
+    priority: Priority = Priority.HIGH,
 ) -> None:
     """Queue a message about `subject` for a channel, given as `str(ChannelRef)`. It is not sent before `not_before`."""
-    session.promised = True
-    session.posts.append(QueuedMessage(kind, subject, address, at))
-    session.defer(_INSERT_OUTBOX, _make_values(kind, subject, address, at, priority=priority))
+    session.wakes_scheduler = True
+    session.queued_messages.append(QueuedMessage(kind, subject, address, not_before))
+    session.defer(_INSERT_OUTBOX, _make_values(kind, subject, address, not_before, priority=priority))
 
 
-def post_once(session: Session, kind: str, subject: str, address: str, at: datetime) -> None:
+def enqueue_unless_pending(
+    session: Session, kind: str, subject: str, address: str, not_before: datetime
+) -> None:
     """Queue a message unless an identical one is pending.
 
     Messages are rendered when sent, so the pending one is never stale.
     """
-    if not waits(session, kind, subject, address):
-        enqueue_message(session, kind, subject, address, at)
+    if not is_pending(session, kind, subject, address):
+        enqueue_message(session, kind, subject, address, not_before)
 
 
 _FIND_PENDING = select(OutboxRow.id).where(*_IS_MESSAGE_AT, OutboxRow.state == OutboxState.PENDING).limit(1)
 
 
-def waits(session: Session, kind: str, subject: str, address: str) -> bool:
+def is_pending(session: Session, kind: str, subject: str, address: str) -> bool:
     """Return whether such a message is pending."""
     params = {"kind": kind, "subject": subject, "address": address}
     return session.exec(_FIND_PENDING, params=params).first() is not None
 
 
 def enqueue_card(
-    session: Session, kind: str, subject: str, address: str, at: datetime, priority: Priority = Priority.HIGH
+    session: Session,
+    kind: str,
+    subject: str,
+    address: str,
+    not_before: datetime,
+    priority: Priority = Priority.HIGH,
 ) -> None:
     """Queue a card, unless the channel already has one of this kind for the subject."""
-    session.promised = True
-    session.posts.append(QueuedMessage(kind, subject, address, at))
+    session.wakes_scheduler = True
+    session.queued_messages.append(QueuedMessage(kind, subject, address, not_before))
     session.defer(
         insert_or_ignore(session, OutboxRow, on=("kind", "subject", "address"), where="is_card"),
-        _make_values(kind, subject, address, at, card=True, priority=priority),
+        _make_values(kind, subject, address, not_before, is_card=True, priority=priority),
     )
 
 
-def remove(session: Session, message: MessageRef, address: str, at: datetime) -> None:
+def enqueue_deletion(session: Session, message: MessageRef, address: str, not_before: datetime) -> None:
     """Queue the deletion of a posted message."""
-    session.promised = True
-    session.defer(_INSERT_OUTBOX, _make_values(REMOVED, str(message), address, at, posted=str(message)))
+    session.wakes_scheduler = True
+    session.defer(
+        _INSERT_OUTBOX,
+        _make_values(DELETION_KIND, str(message), address, not_before, message_ref=str(message)),
+    )
 
 
-def repost_card(session: Session, kind: str, subject: str, address: str, at: datetime) -> None:
+def repost_card(session: Session, kind: str, subject: str, address: str, now: datetime) -> None:
     """Repost a card at the end of its channel, and delete the old one if there is one."""
     session.write_deferred()
     if (old := find_posted_card(session, kind, subject, address)) is not None:
-        remove(session, old, address, at)
+        enqueue_deletion(session, old, address, now)
     # A card that is still being sent keeps its row, because it may have arrived.
     session.exec(delete(OutboxRow).where(_is_card_at(kind, subject, address), _IS_SETTLED))
-    enqueue_card(session, kind, subject, address, at)
+    enqueue_card(session, kind, subject, address, now)
 
 
-def hold_back(session: Session, kind: str, subject: str) -> int:
+def lock_untried_messages(session: Session, kind: str, subject: str) -> int:
     """Lock the messages that have not been attempted, so that more can be added to them. Return their number."""
     session.write_deferred()
     untried = (
         col(OutboxRow.state) == OutboxState.PENDING,
-        col(OutboxRow.tries) == 0,
-        col(OutboxRow.doubted_at).is_(None),
+        col(OutboxRow.attempts) == 0,
+        col(OutboxRow.uncertain_at).is_(None),
     )
     return session.exec(
         update(OutboxRow).where(_is_about(kind, subject), *untried).values(is_stale=True)
     ).rowcount
 
 
-_POSTED_CARD = select(OutboxRow.posted).where(*_IS_MESSAGE_AT, IS_CARD, OutboxRow.state != OutboxState.PARKED)
+_POSTED_CARD = select(OutboxRow.message_ref).where(
+    *_IS_MESSAGE_AT, IS_CARD, OutboxRow.state != OutboxState.DEAD_LETTER
+)
 
 
 def find_posted_card(session: Session, kind: str, subject: str, address: str) -> MessageRef | None:
@@ -366,18 +391,18 @@ def find_posted_card(session: Session, kind: str, subject: str, address: str) ->
 
 
 _NEWEST_POSTED = (
-    select(OutboxRow.posted)
+    select(OutboxRow.message_ref)
     .where(
         OutboxRow.address == sa.bindparam("address"),
         OutboxRow.kind == sa.bindparam("kind"),
-        OutboxRow.posted != "",
+        OutboxRow.message_ref != "",
     )
     .order_by(col(OutboxRow.id).desc())
     .limit(1)
 )
 
 
-def posted_at(session: Session, kind: str, address: str) -> MessageRef | None:
+def find_newest_card(session: Session, kind: str, address: str) -> MessageRef | None:
     """Return the message of the newest card of a kind in a channel."""
     message_ref = session.exec(_NEWEST_POSTED, params={"address": address, "kind": kind}).first()
     return MessageRef.parse(message_ref) if message_ref else None
@@ -386,48 +411,55 @@ def posted_at(session: Session, kind: str, address: str) -> MessageRef | None:
 _LATER = OUTBOX.alias("later")
 
 
-def cards_below(session: Session, kind: str, subject: str, address: str, most: int) -> int:
+def count_later_cards(session: Session, kind: str, subject: str, address: str, limit: int) -> int:
     """Count the cards that were posted in a channel after a given one, up to `limit`."""
     own_id = select(OutboxRow.id).where(_is_card_at(kind, subject, address)).scalar_subquery()
     below = sa.select(_LATER.c.id).where(
         _LATER.c.address == address, _LATER.c.state == OutboxState.SENT, _LATER.c.id > own_id
     )
-    return session.exec(select(func.count()).select_from(below.limit(most).subquery())).one()
+    return session.exec(select(func.count()).select_from(below.limit(limit).subquery())).one()
 
 
-def how_many_posted(session: Session, kind: str, subject: str) -> int:
+def count_posted_cards(session: Session, kind: str, subject: str) -> int:
     """Count the channels in which a card is posted."""
-    query = select(func.count()).where(_is_about(kind, subject), IS_CARD, OutboxRow.posted != "")
+    query = select(func.count()).where(_is_about(kind, subject), IS_CARD, OutboxRow.message_ref != "")
     return session.exec(query).one()
 
 
 _UNSENT_EDIT = (
-    sa.select(OUTBOX.c.state, OUTBOX.c.not_before, OUTBOX.c.trouble, OUTBOX.c.tries)
+    sa.select(OUTBOX.c.state, OUTBOX.c.not_before, OUTBOX.c.failure, OUTBOX.c.attempts)
     .where(*_IS_MESSAGE_AT, OUTBOX.c.state != OutboxState.SENT)
     .order_by(OUTBOX.c.id.desc())
     .limit(1)
 )
 # An earlier message of the same kind may be a dead letter. A card has only one row.
 _UNSENT_POST = _UNSENT_EDIT.where(
-    OUTBOX.c.posted == "", OUTBOX.c.card | (OUTBOX.c.not_before >= sa.bindparam("at"))
+    OUTBOX.c.message_ref == "", OUTBOX.c.is_card | (OUTBOX.c.not_before >= sa.bindparam("at"))
 )
 
 
-def unposted(session: Session, post: QueuedMessage) -> PendingDelivery | None:
+def find_pending_delivery(session: Session, message: QueuedMessage) -> PendingDelivery | None:
     """Return the delivery status of a new message or an edit. Return None if it was sent or is no longer needed."""
-    params = {"kind": post.kind, "subject": post.subject, "address": post.address, "at": post.at}
-    row = session.exec(_UNSENT_EDIT if post.is_edit else _UNSENT_POST, params=params).first()
+    params = {
+        "kind": message.kind,
+        "subject": message.subject,
+        "address": message.address,
+        "at": message.due_at,
+    }
+    row = session.exec(_UNSENT_EDIT if message.is_edit else _UNSENT_POST, params=params).first()
     if row is None:
         return None
     state, not_before, failure, attempts = row
-    held = "" if failure else _find_hold_reason(session, post.address) or ""
+    held = "" if failure else _find_hold_reason(session, message.address) or ""
     until = not_before if state is OutboxState.PENDING else None
-    may_be_throttled = post.is_edit and not (attempts or failure or held)
-    return PendingDelivery(post.address, until, failure, state is OutboxState.PARKED, held, may_be_throttled)
+    may_be_throttled = message.is_edit and not (attempts or failure or held)
+    return PendingDelivery(
+        message.address, until, failure, state is OutboxState.DEAD_LETTER, held, may_be_throttled
+    )
 
 
 _HOLD_REASON = (
-    select(OutboxRow.trouble)
+    select(OutboxRow.failure)
     .where(OutboxRow.address == sa.bindparam("address"), IS_HELD, OutboxRow.state == OutboxState.PENDING)
     .limit(1)
 )
@@ -444,28 +476,30 @@ def refresh_cards(session: Session, kind: str, subject: str) -> None:
     def mark_stale() -> None:
         session.exec(_REFRESH_CARDS, params={"of_kind": kind, "about": subject})
 
-    session.promised = True
-    session.at_end((refresh_cards, kind, subject), mark_stale)
+    session.wakes_scheduler = True
+    session.defer_call((refresh_cards, kind, subject), mark_stale)
 
 
-def post_on_cards(session: Session, kind: str, subject: str, at: datetime) -> None:
+def enqueue_card_edits(session: Session, kind: str, subject: str, now: datetime) -> None:
     """Queue an edit of a subject's cards, and report its delivery in the reply to the command."""
     refresh_cards(session, kind, subject)
     subject = _get_card_subject(subject)
     addresses = session.exec(select(OutboxRow.address).where(_is_about(kind, subject), IS_CARD))
-    session.posts += [QueuedMessage(kind, subject, address, at, is_edit=True) for address in addresses]
+    session.queued_messages += [
+        QueuedMessage(kind, subject, address, now, is_edit=True) for address in addresses
+    ]
 
 
-def changing_cards(kind: str, subjects: sa.Select[Any]) -> sa.Update:
+def make_card_refresh(kind: str, subjects: sa.Select[Any]) -> sa.Update:
     """Build the statement that queues an edit of the cards of all selected subjects."""
     return _MARK_STALE.where(OUTBOX.c.kind == kind, OUTBOX.c.subject.in_(subjects), IS_CARD)
 
 
-def refresh_newest(session: Session, address: str, most: int) -> None:
+def refresh_newest_cards(session: Session, address: str, limit: int) -> None:
     """Queue an edit of the newest cards in a channel."""
-    session.promised = True
+    session.wakes_scheduler = True
     cards = select(OutboxRow.id).where(IS_CARD, OutboxRow.address == address)
-    session.exec(_MARK_STALE.where(OUTBOX.c.id.in_(cards.order_by(col(OutboxRow.id).desc()).limit(most))))
+    session.exec(_MARK_STALE.where(OUTBOX.c.id.in_(cards.order_by(col(OutboxRow.id).desc()).limit(limit))))
 
 
 # Dispatching messages
@@ -491,7 +525,7 @@ _LEASE_MESSAGES = (
         state=OutboxState.SENDING,
         is_stale=False,
         leased_until=sa.bindparam("until"),
-        attempts=OUTBOX.c.tries + 1,
+        attempts=OUTBOX.c.attempts + 1,
     )
     .returning(OUTBOX)
 )
@@ -499,9 +533,9 @@ _LONG_BLOCKED_CHANNELS = (
     sa.select(OUTBOX.c.address)
     .where(
         *_IS_QUEUED,
-        _HAS_TROUBLE,
+        _HAS_FAILURE,
         IS_HELD,
-        OUTBOX.c.tries > LONG_SILENT,
+        OUTBOX.c.attempts > LONG_BLOCK_ATTEMPTS,
         OUTBOX.c.not_before <= sa.bindparam("now"),
     )
     .distinct()
@@ -512,7 +546,7 @@ _MARK_CARD_SENT = (
     sa.update(OUTBOX)
     .where(_IS_MESSAGE)
     .values(
-        state=sa.case((OUTBOX.c.stale, OutboxState.PENDING.value), else_=OutboxState.SENT.value),
+        state=sa.case((OUTBOX.c.is_stale, OutboxState.PENDING.value), else_=OutboxState.SENT.value),
         message_ref=sa.bindparam("posted_as"),
         not_before=sa.bindparam("until"),
         attempts=0,
@@ -527,7 +561,7 @@ _RELEASE_HELD = (
 )
 
 
-def find_message_due_times(session: Session, platform: str) -> dict[Priority, datetime]:
+def get_message_due_times(session: Session, platform: str) -> dict[Priority, datetime]:
     """Return when a platform's next message of each priority is due."""
     return _by_priority(*session.exec(_MESSAGE_DUE_TIMES, params={"of_platform": platform}).one())
 
@@ -537,14 +571,14 @@ def claim_messages(
 ) -> list[OutboxMessage]:
     """Lease the longest-due messages of the most urgent priority that has any, except those to `busy` addresses."""
     lease = partial(_lease_messages, session, now, platform, tuple(busy))
-    messages = _claim_most_urgent(find_message_due_times(session, platform), now, limits, lease)
+    messages = _claim_most_urgent(get_message_due_times(session, platform), now, limits, lease)
     return sorted(messages, key=lambda message: message.id)
 
 
 def _lease_messages(
     session: Session, now: datetime, platform: str, busy: tuple[str, ...], priority: int, limit: int
 ) -> list[OutboxMessage]:
-    params = {"now": now, "until": now + LEASE, "of_platform": platform, "of_priority": priority}
+    params = {"now": now, "until": now + LEASE_DURATION, "of_platform": platform, "of_priority": priority}
     rows = session.exec(_LEASE_MESSAGES, params=params | {"busy": busy, "limit": limit}).all()
     return [_make_message(row) for row in rows]
 
@@ -572,7 +606,7 @@ def _requeue_message(message_id: int, *, counted: bool) -> sa.Update:
         .where(col(OutboxRow.id) == message_id)
         .values(state=OutboxState.PENDING, is_stale=True)
     )
-    return statement if counted else statement.values(attempts=OutboxRow.tries - 1)
+    return statement if counted else statement.values(attempts=OutboxRow.attempts - 1)
 
 
 def release_lease(session: Session, message_id: int) -> None:
@@ -580,15 +614,15 @@ def release_lease(session: Session, message_id: int) -> None:
     session.exec(_requeue_message(message_id, counted=False))
 
 
-def card_sent(session: Session, message_id: int, posted: str, rests_until: datetime) -> None:
+def mark_card_sent(session: Session, message_id: int, message_ref: str, next_edit_at: datetime) -> None:
     """Record that a card was posted or edited. It is not edited again before `next_edit_at`."""
     session.exec(
-        _MARK_CARD_SENT, params={"message_id": message_id, "posted_as": posted, "until": rests_until}
+        _MARK_CARD_SENT, params={"message_id": message_id, "posted_as": message_ref, "until": next_edit_at}
     )
 
 
-def postpone(
-    session: Session, message_id: int, until: datetime, doubted_at: datetime | None, *, counted: bool
+def postpone_message(
+    session: Session, message_id: int, until: datetime, uncertain_at: datetime | None, *, counted: bool
 ) -> None:
     """Retry a claimed message later.
 
@@ -600,18 +634,18 @@ def postpone(
         counted: Whether the last attempt counts towards the limit.
     """
     session.exec(
-        _requeue_message(message_id, counted=counted).values(not_before=until, uncertain_at=doubted_at)
+        _requeue_message(message_id, counted=counted).values(not_before=until, uncertain_at=uncertain_at)
     )
 
 
-def hold(session: Session, message_id: int, until: datetime, why: str, *, counted: bool) -> None:
+def hold_message(session: Session, message_id: int, until: datetime, reason: str, *, counted: bool) -> None:
     """Retry a claimed message at `until`, because the bot may not write in its channel."""
-    session.exec(_requeue_message(message_id, counted=counted).values(not_before=until, failure=why))
+    session.exec(_requeue_message(message_id, counted=counted).values(not_before=until, failure=reason))
 
 
-def release(session: Session, address: str, at: datetime) -> None:
+def release_held_messages(session: Session, address: str, now: datetime) -> None:
     """Make a channel's held messages due, because the bot can write there again."""
-    session.exec(_RELEASE_HELD, params={"to_address": address, "now": at})
+    session.exec(_RELEASE_HELD, params={"to_address": address, "now": now})
 
 
 def list_long_blocked_channels(session: Session, now: datetime, platform: str) -> list[str]:
@@ -619,13 +653,13 @@ def list_long_blocked_channels(session: Session, now: datetime, platform: str) -
     return list(session.scalars(_LONG_BLOCKED_CHANNELS, {"of_platform": platform, "now": now}))
 
 
-def park(session: Session, message_id: int, why: str, at: datetime) -> None:
+def give_up_message(session: Session, message_id: int, reason: str, now: datetime) -> None:
     """Make a message a dead letter. It is not retried until someone resends it."""
     message = update(OutboxRow).where(col(OutboxRow.id) == message_id)
-    session.exec(message.values(state=OutboxState.PARKED, is_stale=True, not_before=at, failure=why))
+    session.exec(message.values(state=OutboxState.DEAD_LETTER, is_stale=True, not_before=now, failure=reason))
 
 
-def drop(session: Session, message_id: int) -> None:
+def delete_message(session: Session, message_id: int) -> None:
     """Delete a message that was sent or is no longer needed."""
     session.exec(_DELETE_MESSAGE, params={"message_id": message_id})
 
@@ -635,7 +669,7 @@ _DELETE_SETTLED_CARDS = sa.delete(OUTBOX).where(
 )
 
 
-def drop_settled_cards(session: Session, kind: str, address: str) -> None:
+def delete_settled_cards(session: Session, kind: str, address: str) -> None:
     """Stop editing the cards of a kind in a channel that were posted or given up. Unsent ones stay queued."""
     session.exec(_DELETE_SETTLED_CARDS, params={"address": address, "kind": kind})
 
@@ -650,30 +684,30 @@ def requeue_abandoned(session: Session, now: datetime) -> None:
     )
     for message in session.exec(query).all():
         assert message.leased_until is not None
-        uncertain_at = message.doubted_at or message.leased_until - LEASE
-        postpone(session, message.id, message.not_before, uncertain_at, counted=True)
+        uncertain_at = message.uncertain_at or message.leased_until - LEASE_DURATION
+        postpone_message(session, message.id, message.not_before, uncertain_at, counted=True)
 
 
 def release_all_leases(session: Session) -> None:
     """Requeue all claimed jobs and messages. Only safe when no other instance uses the database."""
     requeue_abandoned(session, datetime.max.replace(tzinfo=UTC))
-    leased = update(TimerRow).where(col(TimerRow.held_until) != TimerRow.due_at)
-    session.exec(leased.values(available_at=TimerRow.due_at))
+    leased = update(JobRow).where(col(JobRow.available_at) != JobRow.due_at)
+    session.exec(leased.values(available_at=JobRow.due_at))
 
 
 # After a restore
 
 
-def doubt_unposted(session: Session, at: datetime) -> None:
+def mark_unposted_uncertain(session: Session, now: datetime) -> None:
     """Mark the due cards that the backup knows as unposted, because they may have arrived since."""
-    due = col(OutboxRow.card), col(OutboxRow.posted) == "", col(OutboxRow.not_before) <= at
+    due = col(OutboxRow.is_card), col(OutboxRow.message_ref) == "", col(OutboxRow.not_before) <= now
     session.exec(update(OutboxRow).where(*due).values(uncertain_at=OutboxRow.not_before))
 
 
-def drop_due(session: Session, at: datetime) -> None:
+def delete_due_messages(session: Session, now: datetime) -> None:
     """Delete the due messages, except cards. They have either been sent since the backup, or are out of date."""
     due = (
         col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.SENDING)),
-        col(OutboxRow.not_before) <= at,
+        col(OutboxRow.not_before) <= now,
     )
-    session.exec(delete(OutboxRow).where(*due, ~col(OutboxRow.card)))
+    session.exec(delete(OutboxRow).where(*due, ~col(OutboxRow.is_card)))

@@ -14,51 +14,51 @@ from storage.db.base import (
     StoredStrings,
     StoredText,
     datetime_column,
+    get_table,
     personal_column,
     strings_column,
-    table,
 )
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.engine import outbox
 from storage.engine.outbox import IS_CARD, OutboxRow
 
-ANSWER: Final = "answer to an e-mail"
+RESPONSE_KIND: Final = "answer to an e-mail"
 """The kind of message that responds to an email. Its subject is the key of an `EmailResponse`."""
-ANSWERS_KEPT: Final = timedelta(days=30)
+RESPONSE_RETENTION: Final = timedelta(days=30)
 
 
-class LetterRow(Model, table=True):
+class SentEmailRow(Model, table=True):
     """A sent email. `SentEmail` describes the columns."""
 
     __tablename__ = "sent_email"
 
-    mark: StoredText = Field(primary_key=True)
+    message_id: StoredText = Field(primary_key=True)
     """The part of its Message-ID before the `@`."""
     account: str = personal_column(Text("e-mails that we sent you"), index=True)
-    polls: StoredStrings = strings_column()
-    stop: StoredText
+    poll_keys: StoredStrings = strings_column()
+    unsubscribe_command: StoredText
     subject: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     digest: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     sent_at: datetime = datetime_column()
-    until: datetime = datetime_column(index=True)
+    expires_at: datetime = datetime_column(index=True)
 
 
-class LetterAnswer(Model, table=True):
+class EmailResponse(Model, table=True):
     """The response to an inbound email. It is stored in the same transaction as the vote."""
 
     __tablename__ = "email_response"
 
     key: StoredText = Field(primary_key=True)
     account: str = personal_column(Text("our answers to your e-mails"), index=True)
-    replies_to: str = personal_column()
+    in_reply_to: str = personal_column()
     """The Message-ID of the inbound email. Empty if there was none."""
     reply: str = personal_column()
     """Packed by `bot.rendering.reply_json`."""
-    at: datetime = datetime_column(index=True)
+    created_at: datetime = datetime_column(index=True)
 
 
-class NewAddressesRow(Model, table=True):
+class ServerEmailQuota(Model, table=True):
     """How many emails of a kind went to new addresses, on the last day (UTC) that had any."""
 
     __tablename__ = "server_email_quota"
@@ -68,7 +68,7 @@ class NewAddressesRow(Model, table=True):
     sent: int
 
 
-class InvitationQuotaRow(Model, table=True):
+class InvitationQuota(Model, table=True):
     """How many emails to new addresses a person caused, on the last day (UTC) on which they caused any."""
 
     __tablename__ = "invitation_quota"
@@ -80,122 +80,124 @@ class InvitationQuotaRow(Model, table=True):
     sent: int
 
 
-QUOTA = table(InvitationQuotaRow)
-LETTER, ANSWERS, SPENT = table(LetterRow), table(LetterAnswer), table(NewAddressesRow)
+INVITATION_QUOTA = get_table(InvitationQuota)
+SENT_EMAIL, EMAIL_RESPONSE, SERVER_EMAIL_QUOTA = (
+    get_table(SentEmailRow),
+    get_table(EmailResponse),
+    get_table(ServerEmailQuota),
+)
 
 
-def keep(session: Session, letter: SentEmail) -> None:
+def save_sent_email(session: Session, email: SentEmail) -> None:
     """Store a sent email, replacing the record of an earlier attempt to send it."""
     values = {
-        "message_id": letter.mark,
-        "account": str(letter.account),
-        "poll_keys": letter.polls,
-        "unsubscribe_command": letter.stop,
-        "subject": letter.subject,
-        "digest": letter.digest,
-        "sent_at": letter.sent_at,
-        "expires_at": letter.until,
+        "message_id": email.message_id,
+        "account": str(email.account),
+        "poll_keys": email.poll_keys,
+        "unsubscribe_command": email.unsubscribe_command,
+        "subject": email.subject,
+        "digest": email.digest,
+        "sent_at": email.sent_at,
+        "expires_at": email.expires_at,
     }
-    session.exec(upsert(session, LetterRow), params=values)
+    session.exec(upsert(session, SentEmailRow), params=values)
 
 
-def find(session: Session, mark: str) -> SentEmail | None:
+def find_sent_email(session: Session, message_id: str) -> SentEmail | None:
     """Return the sent email whose Message-ID begins with `message_id`."""
-    row = session.get(LetterRow, mark, populate_existing=True)
+    row = session.get(SentEmailRow, message_id, populate_existing=True)
     if row is None:
         return None
     return SentEmail(
-        mark=row.mark,
+        message_id=row.message_id,
         account=AccountRef.parse(row.account),
-        polls=row.polls,
-        stop=row.stop,
+        poll_keys=row.poll_keys,
+        unsubscribe_command=row.unsubscribe_command,
         sent_at=row.sent_at,
-        until=row.until,
+        expires_at=row.expires_at,
         subject=row.subject,
         digest=row.digest,
     )
 
 
-def came_back(session: Session, letter: SentEmail, at: datetime) -> None:
+def record_bounce(session: Session, email: SentEmail, now: datetime) -> None:
     """Record a bounce. It has the same effect as a rejection by the mail server."""
-    address = str(ChannelRef.private(letter.account))
-    delivery_log.mark_bounced(session, address, letter.sent_at, at)
-    outbox.schedule_job(session, notifications.REFUSED, address, at)
+    address = str(ChannelRef.private(email.account))
+    delivery_log.mark_bounced(session, address, email.sent_at, now)
+    outbox.schedule_job(session, notifications.REFUSED_JOB, address, now)
 
 
-def drop(session: Session, mark: str) -> None:
+def delete_sent_email(session: Session, message_id: str) -> None:
     """Delete a sent email, so that replies to it are no longer accepted."""
-    session.exec(delete(LetterRow).where(col(LetterRow.mark) == mark))
+    session.exec(delete(SentEmailRow).where(col(SentEmailRow.message_id) == message_id))
 
 
 # Responses to inbound email
 
 
-def promise_answer(session: Session, answer: LetterAnswer) -> None:
+def enqueue_response(session: Session, response: EmailResponse) -> None:
     """Store a response and queue it. It is queued as a card, because an outage summary never replaces cards."""
-    session.add(answer)
-    address = str(ChannelRef.private(AccountRef.parse(answer.account)))
-    outbox.enqueue_card(session, ANSWER, answer.key, address, answer.at)
+    session.add(response)
+    address = str(ChannelRef.private(AccountRef.parse(response.account)))
+    outbox.enqueue_card(session, RESPONSE_KIND, response.key, address, response.created_at)
 
 
-def answer(session: Session, key: str) -> LetterAnswer | None:
+def find_response(session: Session, key: str) -> EmailResponse | None:
     """Return the response with this key."""
-    return session.get(LetterAnswer, key)
+    return session.get(EmailResponse, key)
 
 
-def answers_since(session: Session, account: str, since: datetime) -> int:
+def count_responses_since(session: Session, account: str, since: datetime) -> int:
     """Count the emails from an account that were answered after a given time."""
     query = select(func.count()).where(
-        LetterAnswer.account == account, LetterAnswer.replies_to != "", LetterAnswer.at > since
+        EmailResponse.account == account, EmailResponse.in_reply_to != "", EmailResponse.created_at > since
     )
     return session.exec(query).one()
 
 
-def forget(session: Session, at: datetime) -> None:
+def purge_expired(session: Session, now: datetime) -> None:
     """Purge the sent emails that can no longer be replied to, and old responses with their outbox rows."""
-    session.exec(delete(LetterRow).where(col(LetterRow.until) < at))
-    has_expired = col(LetterAnswer.at) < at - ANSWERS_KEPT
-    keys = select(LetterAnswer.key).where(has_expired)
-    cards = col(OutboxRow.kind) == ANSWER, col(OutboxRow.subject).in_(keys), IS_CARD
+    session.exec(delete(SentEmailRow).where(col(SentEmailRow.expires_at) < now))
+    has_expired = col(EmailResponse.created_at) < now - RESPONSE_RETENTION
+    keys = select(EmailResponse.key).where(has_expired)
+    cards = col(OutboxRow.kind) == RESPONSE_KIND, col(OutboxRow.subject).in_(keys), IS_CARD
     session.exec(delete(OutboxRow).where(*cards))
-    session.exec(delete(LetterAnswer).where(has_expired))
+    session.exec(delete(EmailResponse).where(has_expired))
 
 
 # New addresses
 
 
-def spend_new_addresses(
-    session: Session, budget: EmailQuota, at: datetime, wanted: int, person_id: int | None = None
+def spend_email_quota(
+    session: Session, quota: EmailQuota, now: datetime, requested: int, person_id: int | None = None
 ) -> int:
     """Count emails against the server's quota and the person's, and return how many may be sent today (UTC)."""
-    today = at.astimezone(UTC).date().isoformat()
+    today = now.astimezone(UTC).date().isoformat()
     if person_id is None:
-        return _spend_server_quota(session, budget, today, wanted)
+        return _spend_server_quota(session, quota, today, requested)
     session.exec(
-        insert_or_ignore(session, InvitationQuotaRow, on=("person_id",)),
+        insert_or_ignore(session, InvitationQuota, on=("person_id",)),
         params={"person_id": person_id, "day": today, "sent": 0},
     )
-    personal_quota = session.get_one(
-        InvitationQuotaRow, person_id, with_for_update=True, populate_existing=True
-    )
+    personal_quota = session.get_one(InvitationQuota, person_id, with_for_update=True, populate_existing=True)
     if personal_quota.day < today:
         personal_quota.day, personal_quota.sent = today, 0
     granted = _spend_server_quota(
-        session, budget, today, min(wanted, MAX_INVITATIONS_PER_DAY - personal_quota.sent)
+        session, quota, today, min(requested, MAX_INVITATIONS_PER_DAY - personal_quota.sent)
     )
     personal_quota.sent += granted
     return granted
 
 
-def _spend_server_quota(session: Session, budget: EmailQuota, today: str, wanted: int) -> int:
+def _spend_server_quota(session: Session, server_quota: EmailQuota, today: str, requested: int) -> int:
     # The row must exist before it can be locked, and another instance may be inserting it too.
     session.exec(
-        insert_or_ignore(session, NewAddressesRow, on=("kind",)),
-        params={"kind": budget.kind, "day": today, "sent": 0},
+        insert_or_ignore(session, ServerEmailQuota, on=("kind",)),
+        params={"kind": server_quota.kind, "day": today, "sent": 0},
     )
-    quota = session.get_one(NewAddressesRow, budget.kind, with_for_update=True, populate_existing=True)
+    quota = session.get_one(ServerEmailQuota, server_quota.kind, with_for_update=True, populate_existing=True)
     if quota.day < today:
         quota.day, quota.sent = today, 0
-    granted = min(wanted, max(budget.a_day - quota.sent, 0))
+    granted = min(requested, max(server_quota.daily_limit - quota.sent, 0))
     quota.sent += granted
     return granted

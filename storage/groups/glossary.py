@@ -6,92 +6,104 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select
 
 from bot.i18n import Text
-from storage.db.base import Model, ReadModel, StoredText, datetime_column, personal_column, table
+from storage.db.base import Model, ReadModel, StoredText, datetime_column, get_table, personal_column
 from storage.db.normalize import normalize_name
 from storage.db.session import Session
 from storage.members.memberships import name_column
 
 
-class WordBase(Model):
+class GlossaryEntryBase(Model):
     """The columns of a glossary entry. Its texts belong to the group, and stay when the author is erased."""
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
-    folded: StoredText = Field(primary_key=True)
+    normalized_term: StoredText = Field(primary_key=True)
     key: StoredText = Field(unique=True)
-    word: StoredText
-    meaning: StoredText
+    term: StoredText
+    definition: StoredText
     author: int = personal_column(Text("words that you explained"), kept=True)
     """The participant who wrote the current meaning."""
-    at: datetime = datetime_column()
+    updated_at: datetime = datetime_column()
 
 
-class WordRow(WordBase, table=True):
+class GlossaryEntryRow(GlossaryEntryBase, table=True):
     """A term and its meaning."""
 
     __tablename__ = "glossary_entry"
 
 
-class Word(WordBase, ReadModel):
+class GlossaryEntry(GlossaryEntryBase, ReadModel):
     """A glossary entry with its author's name."""
 
-    name: str
+    author_name: str
 
 
-WORD = table(WordRow)
-_WORDS = sa.select(WORD, name_column(WORD.c.group_id, WORD.c.author).label("author_name"))
+GLOSSARY_ENTRY = get_table(GlossaryEntryRow)
+_ENTRIES = sa.select(
+    GLOSSARY_ENTRY, name_column(GLOSSARY_ENTRY.c.group_id, GLOSSARY_ENTRY.c.author).label("author_name")
+)
 
 
-def as_sought(word: str) -> str:
+def normalize_term(term: str) -> str:
     """Normalize a term for comparison, so that "EPDP?" finds "epdp"."""
-    return normalize_name(word).strip("?!.,:;¿¡？！。\"'“”«» ")
+    return normalize_name(term).strip("?!.,:;¿¡？！。\"'“”«» ")
 
 
-def keep(
-    session: Session, group_id: int, key: str, word: str, meaning: str, author: int, at: datetime
+def save_entry(
+    session: Session, group_id: int, key: str, term: str, definition: str, author: int, now: datetime
 ) -> None:
     """Add a term, or replace its meaning. The caller must hold the group's lock."""
     session.merge(
-        WordRow(
+        GlossaryEntryRow(
             group_id=group_id,
-            folded=as_sought(word),
+            normalized_term=normalize_term(term),
             key=key,
-            word=word,
-            meaning=meaning,
+            term=term,
+            definition=definition,
             author=author,
-            at=at,
+            updated_at=now,
         )
     )
 
 
-def remove(session: Session, key: str) -> None:
+def delete_entry(session: Session, key: str) -> None:
     """Delete a glossary entry."""
-    session.exec(delete(WordRow).where(col(WordRow.key) == key))
+    session.exec(delete(GlossaryEntryRow).where(col(GlossaryEntryRow.key) == key))
 
 
-def by_key(session: Session, group_id: int, key: str) -> Word | None:
+def find_by_key(session: Session, group_id: int, key: str) -> GlossaryEntry | None:
     """Return the group's entry with this key."""
-    row = session.exec(_WORDS.where(WORD.c.group_id == group_id, WORD.c.key == key)).first()
-    return Word.model_validate(row) if row else None
+    row = session.exec(
+        _ENTRIES.where(GLOSSARY_ENTRY.c.group_id == group_id, GLOSSARY_ENTRY.c.key == key)
+    ).first()
+    return GlossaryEntry.model_validate(row) if row else None
 
 
-def find(session: Session, group_id: int, typed: str) -> Word | None:
+def find_by_term(session: Session, group_id: int, text: str) -> GlossaryEntry | None:
     """Return the group's entry for a term, ignoring case and surrounding punctuation."""
-    row = session.exec(_WORDS.where(WORD.c.group_id == group_id, WORD.c.folded == as_sought(typed))).first()
-    return Word.model_validate(row) if row else None
+    row = session.exec(
+        _ENTRIES.where(
+            GLOSSARY_ENTRY.c.group_id == group_id, GLOSSARY_ENTRY.c.normalized_term == normalize_term(text)
+        )
+    ).first()
+    return GlossaryEntry.model_validate(row) if row else None
 
 
-def of_group(session: Session, group_id: int, since: datetime) -> list[Word]:
+def list_entries(session: Session, group_id: int, since: datetime) -> list[GlossaryEntry]:
     """List the entries written at or after a given time, alphabetically."""
-    query = _WORDS.where(WORD.c.group_id == group_id, WORD.c.at >= since).order_by(WORD.c.folded)
-    return [Word.model_validate(row) for row in session.exec(query).all()]
+    query = _ENTRIES.where(
+        GLOSSARY_ENTRY.c.group_id == group_id, GLOSSARY_ENTRY.c.updated_at >= since
+    ).order_by(GLOSSARY_ENTRY.c.normalized_term)
+    return [GlossaryEntry.model_validate(row) for row in session.exec(query).all()]
 
 
-def count(session: Session, group_id: int) -> int:
+def count_entries(session: Session, group_id: int) -> int:
     """Count a group's entries."""
-    return session.exec(select(func.count()).where(WordRow.group_id == group_id)).one()
+    return session.exec(select(func.count()).where(GlossaryEntryRow.group_id == group_id)).one()
 
 
-def any_word(session: Session, group_id: int, since: datetime) -> bool:
+def has_entries(session: Session, group_id: int, since: datetime) -> bool:
     """Return whether the group has an entry written at or after a given time."""
-    query = select(WordRow.key).where(WordRow.group_id == group_id, WordRow.at >= since)
+    query = select(GlossaryEntryRow.key).where(
+        GlossaryEntryRow.group_id == group_id, GlossaryEntryRow.updated_at >= since
+    )
     return session.exec(query.limit(1)).first() is not None

@@ -6,12 +6,12 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
 from bot.i18n import Text
-from storage.db.base import Model, StoredText, datetime_column, personal_column, table
+from storage.db.base import Model, StoredText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.db.upsert import upsert
 
 
-class AskedList(Model, table=True):
+class MailingListRequest(Model, table=True):
     """The latest request to a mailing list, made by the participant `requested_by`."""
 
     __tablename__ = "mailing_list_request"
@@ -20,31 +20,39 @@ class AskedList(Model, table=True):
     code: StoredText = Field(unique=True)
     """The confirmation code, which only readers of the list receive."""
     group_id: int = Field(foreign_key="group.id")
-    by: int = personal_column(Text("mailing lists that you asked"), kept=True)
-    at: datetime = datetime_column()
+    requested_by: int = personal_column(Text("mailing lists that you asked"), kept=True)
+    requested_at: datetime = datetime_column()
 
 
-ASKED = table(AskedList)
+MAILING_LIST_REQUEST = get_table(MailingListRequest)
 
 
-def ask(session: Session, address: str, code: str, group_id: int, by: int, at: datetime) -> None:
+def save_request(
+    session: Session, address: str, code: str, group_id: int, requested_by: int, now: datetime
+) -> None:
     """Store a request to a mailing list, replacing any earlier one."""
     # Two groups can ask at once, and they share no lock.
-    request = {"address": address, "code": code, "group_id": group_id, "requested_by": by, "requested_at": at}
-    session.exec(upsert(session, AskedList), params=request)
+    request = {
+        "address": address,
+        "code": code,
+        "group_id": group_id,
+        "requested_by": requested_by,
+        "requested_at": now,
+    }
+    session.exec(upsert(session, MailingListRequest), params=request)
 
 
-def at_address(session: Session, address: str) -> AskedList | None:
+def find_by_address(session: Session, address: str) -> MailingListRequest | None:
     """Return the latest request to a mailing list."""
-    return session.get(AskedList, address, populate_existing=True)
+    return session.get(MailingListRequest, address, populate_existing=True)
 
 
-def by_code(session: Session, code: str) -> AskedList | None:
+def find_by_code(session: Session, code: str) -> MailingListRequest | None:
     """Return the request with this confirmation code."""
-    query = select(AskedList).where(AskedList.code == code)
+    query = select(MailingListRequest).where(MailingListRequest.code == code)
     return session.exec(query.execution_options(populate_existing=True)).first()
 
 
-def forget(session: Session, address: str) -> None:
+def delete_request(session: Session, address: str) -> None:
     """Delete the request to a mailing list."""
-    session.exec(sa.delete(AskedList).where(col(AskedList.address) == address))
+    session.exec(sa.delete(MailingListRequest).where(col(MailingListRequest.address) == address))

@@ -10,57 +10,59 @@ from sqlmodel import col, select
 from bot.errors import CommandError
 from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
 from storage.db.session import Session
-from storage.groups.tables import MEMBERSHIP, MembershipRow, StakeholderRow, is_sitting
+from storage.groups.tables import MEMBERSHIP, MembershipRow, StakeholderRow, is_current_membership
 from storage.members.memberships import Member
 from storage.members.voter_history import has_vote
 
 
-class Limit(NamedTuple):
+class SeatLimit(NamedTuple):
     """The seat limit of a stakeholder group. `value` is a number ("25") or a share ("40%")."""
 
     stakeholder_id: int
     name: str
-    places: str
+    value: str
 
     @property
     def is_share(self) -> bool:
         """Whether the limit is a percentage."""
-        return self.places.endswith("%")
+        return self.value.endswith("%")
 
-    def most(self, members: int) -> int:
+    def count_seats(self, member_count: int) -> int:
         """Return the number of seats in a group of this size. A share allows at least one, so somebody can be first."""
-        number = int(self.places.removesuffix("%"))
-        return max(1, members * number // 100) if self.is_share else number
+        number = int(self.value.removesuffix("%"))
+        return max(1, member_count * number // 100) if self.is_share else number
 
 
-def limits(session: Session, group_id: int) -> list[Limit]:
+def list_seat_limits(session: Session, group_id: int) -> list[SeatLimit]:
     """List the limits of a group's open stakeholder groups, in their order."""
     query = (
         select(StakeholderRow)
-        .where(StakeholderRow.group_id == group_id, StakeholderRow.places != "", ~col(StakeholderRow.closed))
-        .order_by(col(StakeholderRow.place))
+        .where(
+            StakeholderRow.group_id == group_id, StakeholderRow.seat_limit != "", ~col(StakeholderRow.closed)
+        )
+        .order_by(col(StakeholderRow.position))
     )
-    return [Limit(row.id, row.name, row.places) for row in session.exec(query).all()]
+    return [SeatLimit(row.id, row.name, row.seat_limit) for row in session.exec(query).all()]
 
 
-def set_limit(session: Session, stakeholder_id: int, most: str) -> None:
+def set_seat_limit(session: Session, stakeholder_id: int, value: str) -> None:
     """Set the limit of a stakeholder group. An empty one removes it."""
-    session.get_one(StakeholderRow, stakeholder_id).places = most
+    session.get_one(StakeholderRow, stakeholder_id).seat_limit = value
 
 
-def _get_occupied(session: Session, group_id: int, at: datetime) -> dict[int, int | None]:
+def _get_occupied(session: Session, group_id: int, now: datetime) -> dict[int, int | None]:
     """Return the stakeholder group id of each voting member whose term has not ended, by membership id."""
-    in_term = col(MembershipRow.term_until).is_(None) | (col(MembershipRow.term_until) > at)
+    in_term = col(MembershipRow.term_ends_at).is_(None) | (col(MembershipRow.term_ends_at) > now)
     query = select(MembershipRow.id, MembershipRow.stakeholder_id).where(
-        MembershipRow.group_id == group_id, is_sitting(MEMBERSHIP)
+        MembershipRow.group_id == group_id, is_current_membership(MEMBERSHIP)
     )
     return {
         row.id: row.stakeholder_id for row in session.exec(query.where(has_vote(MEMBERSHIP), in_term)).all()
     }
 
 
-def must_have_room(
-    session: Session, group_id: int, at: datetime, coming: Iterable[tuple[Member | None, int | None]]
+def require_free_seats(
+    session: Session, group_id: int, now: datetime, newcomers: Iterable[tuple[Member | None, int | None]]
 ) -> None:
     """Check that no stakeholder group would exceed its limit at a given time.
 
@@ -69,17 +71,17 @@ def must_have_room(
     Raises:
         CommandError: One would.
     """
-    if not (limited := limits(session, group_id)):
+    if not (limited := list_seat_limits(session, group_id)):
         return
-    occupied = _get_occupied(session, group_id, at)
+    occupied = _get_occupied(session, group_id, now)
     before = Counter(occupied.values())
     occupied |= {
         member.id if member else -number: stakeholder_id
-        for number, (member, stakeholder_id) in enumerate(coming, 1)
+        for number, (member, stakeholder_id) in enumerate(newcomers, 1)
     }
     after = Counter(occupied.values())
     for limit in limited:
-        wanted, max_seats = after[limit.stakeholder_id], limit.most(len(occupied))
+        wanted, max_seats = after[limit.stakeholder_id], limit.count_seats(len(occupied))
         if wanted > max(max_seats, before[limit.stakeholder_id]):
             raise CommandError(
                 Plural(
@@ -92,32 +94,32 @@ def must_have_room(
             )
 
 
-def too_few(
-    session: Session, group_id: int, at: datetime, candidates: Sequence[Member], elected: int
+def iter_seat_shortages(
+    session: Session, group_id: int, now: datetime, candidates: Sequence[Member], seats: int
 ) -> Iterator[tuple[list[int], int]]:
     """Yield the candidates' indexes and the free seats of each stakeholder group that cannot seat all of them.
 
     Candidates who have a seat already are left out. `seats` is the number of seats that the election fills.
     """
-    occupied = _get_occupied(session, group_id, at)
+    occupied = _get_occupied(session, group_id, now)
     new = {
         index: member.stakeholder_id for index, member in enumerate(candidates) if member.id not in occupied
     }
-    for limit in limits(session, group_id):
+    for limit in list_seat_limits(session, group_id):
         indexes = [index for index, stakeholder_id in new.items() if stakeholder_id == limit.stakeholder_id]
-        max_seats = limit.most(len(occupied) + min(elected, len(new)))
+        max_seats = limit.count_seats(len(occupied) + min(seats, len(new)))
         if (free_seats := max(0, max_seats - [*occupied.values()].count(limit.stakeholder_id))) < len(
             indexes
         ):
             yield indexes, free_seats
 
 
-def free(session: Session, group_id: int, at: datetime) -> tuple[LazyText, ...]:
+def describe_vacancies(session: Session, group_id: int, now: datetime) -> tuple[LazyText, ...]:
     """Return a sentence about the vacant seats, or nothing if there are none. A share creates no vacancies."""
-    limited = [limit for limit in limits(session, group_id) if not limit.is_share]
-    occupied = Counter(_get_occupied(session, group_id, at).values()) if limited else Counter()
+    limited = [limit for limit in list_seat_limits(session, group_id) if not limit.is_share]
+    occupied = Counter(_get_occupied(session, group_id, now).values()) if limited else Counter()
     vacancies = {
-        limit.name: n for limit in limited if (n := limit.most(0) - occupied[limit.stakeholder_id]) > 0
+        limit.name: n for limit in limited if (n := limit.count_seats(0) - occupied[limit.stakeholder_id]) > 0
     }
     if not vacancies:
         return ()

@@ -14,9 +14,9 @@ from bot.addresses import WEB_PREFIX
 from bot.models.members import Group
 from storage.db.base import make_update
 from storage.db.session import Session
-from storage.digests.schedules import DIGEST
+from storage.digests.schedules import DIGEST_SCHEDULE
 from storage.groups import groups
-from storage.groups.tables import CHANNEL, IS_ACTIVE, IS_COORDINATOR, MEMBERSHIP, in_own_groups
+from storage.groups.tables import CHANNEL, IS_ACTIVE, IS_COORDINATOR, MEMBERSHIP, select_in_own_groups
 from storage.integrations.webhooks import WEBHOOK
 
 NO_OWNER: Final = 0
@@ -31,7 +31,7 @@ class RecipientKind(StrEnum):
     REPORT = "report"
 
 
-class Recipient(NamedTuple):
+class ExternalRecipient(NamedTuple):
     """One recipient. `key` is unique within its kind. `name` is a host, an email address or the key of a group."""
 
     kind: str
@@ -55,19 +55,21 @@ class _Source(NamedTuple):
 
 
 # With `like()`, SQLite would compile the combined inbox queries again for each execution.
-_IS_MAILING_LIST = CHANNEL.c.channel.startswith(f"{WEB_PREFIX}/") & CHANNEL.c.channel.contains("@")
+_IS_MAILING_LIST = CHANNEL.c.address.startswith(f"{WEB_PREFIX}/") & CHANNEL.c.address.contains("@")
 _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
-    RecipientKind.MAILING_LIST: _Source(CHANNEL, CHANNEL.c.channel, CHANNEL.c.name, _IS_MAILING_LIST),
-    RecipientKind.REPORT: _Source(DIGEST, DIGEST.c.key, DIGEST.c.sent_to, DIGEST.c.sent_to != ""),
+    RecipientKind.MAILING_LIST: _Source(CHANNEL, CHANNEL.c.address, CHANNEL.c.name, _IS_MAILING_LIST),
+    RecipientKind.REPORT: _Source(
+        DIGEST_SCHEDULE, DIGEST_SCHEDULE.c.key, DIGEST_SCHEDULE.c.recipient, DIGEST_SCHEDULE.c.recipient != ""
+    ),
 }
-OF_COORDINATORS = tuple(
-    in_own_groups(source.table, IS_COORDINATOR, source.condition) for source in _SOURCES.values()
+INBOX_QUERIES = tuple(
+    select_in_own_groups(source.table, IS_COORDINATOR, source.condition) for source in _SOURCES.values()
 )
 """The inbox queries for recipients of the groups that the person coordinates."""
 
 
-def list_of_group(session: Session, group_id: int) -> list[Recipient]:
+def list_recipients(session: Session, group_id: int) -> list[ExternalRecipient]:
     """List the recipients of a group, by kind and name."""
 
     def select(kind: RecipientKind, source: _Source) -> sa.Select[*tuple[Any, ...]]:
@@ -85,12 +87,12 @@ def list_of_group(session: Session, group_id: int) -> list[Recipient]:
         return sa.select(*columns).where(source.table.c.group_id == group_id, source.condition)
 
     query = sa.union_all(*(select(*item) for item in _SOURCES.items())).order_by("kind", "name")
-    return [Recipient(*row) for row in session.exec(query).all()]
+    return [ExternalRecipient(*row) for row in session.exec(query).all()]
 
 
-def list_paused(session: Session, group: Group, now: datetime) -> list[Recipient]:
+def list_paused(session: Session, group: Group, now: datetime) -> list[ExternalRecipient]:
     """List the recipients of a group that are paused."""
-    return [recipient for recipient in list_of_group(session, group.id) if recipient.is_paused(group, now)]
+    return [recipient for recipient in list_recipients(session, group.id) if recipient.is_paused(group, now)]
 
 
 def is_paused(session: Session, group: Group, key: str, now: datetime) -> bool:

@@ -14,7 +14,7 @@ from bot.addresses import AccountRef
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.ports import TokenGrant
-from storage.db.base import Model, datetime_column, enum, personal_column, table
+from storage.db.base import Model, datetime_column, enum_column, get_table, personal_column
 from storage.db.session import Session
 from storage.groups.tables import ACCOUNT, PERSON
 
@@ -26,7 +26,7 @@ class TokenScope(StrEnum):
     WRITE = "write"
 
 
-class Token(Model, table=True):
+class ApiToken(Model, table=True):
     """An API token."""
 
     __tablename__ = "api_token"
@@ -35,14 +35,14 @@ class Token(Model, table=True):
     account: str = personal_column(Text("tokens for other tools"), index=True)
     name: str
     hash: str = Field(unique=True)
-    at: datetime = datetime_column()
-    scope: TokenScope = enum(TokenScope)
+    created_at: datetime = datetime_column()
+    scope: TokenScope = enum_column(TokenScope)
     expires_at: datetime = datetime_column()
     last_used_at: datetime | None = datetime_column(default=None, nullable=True)
     """Accurate to a minute. None: it was never used."""
 
 
-TOKEN = table(Token)
+API_TOKEN = get_table(ApiToken)
 
 
 def _hash(secret: str) -> str:
@@ -50,7 +50,7 @@ def _hash(secret: str) -> str:
     return sha256(secret.encode()).hexdigest()
 
 
-def add(
+def add_token(
     session: Session,
     key: str,
     account: AccountRef,
@@ -61,25 +61,25 @@ def add(
     expires_at: datetime,
 ) -> None:
     """Store a token. Only the hash of `secret` is kept."""
-    token = Token(
+    token = ApiToken(
         key=key,
         account=str(account),
         name=name,
         hash=_hash(secret),
-        at=now,
+        created_at=now,
         scope=scope,
         expires_at=expires_at,
     )
     session.add(token)
 
 
-def find_grant(session: Session, secret: str, now: datetime) -> TokenGrant | None:
+def find_token(session: Session, secret: str, now: datetime) -> TokenGrant | None:
     """Return what a token allows, or None if it is unknown, expired or revoked."""
     query = (
-        sa.select(Token, PERSON.c.name)
-        .join(ACCOUNT, ACCOUNT.c.ref == Token.account)
+        sa.select(ApiToken, PERSON.c.name)
+        .join(ACCOUNT, ACCOUNT.c.ref == ApiToken.account)
         .join(PERSON, PERSON.c.id == ACCOUNT.c.person_id)
-        .where(col(Token.hash) == _hash(secret), col(Token.expires_at) > now)
+        .where(col(ApiToken.hash) == _hash(secret), col(ApiToken.expires_at) > now)
     )
     if (row := session.exec(query).first()) is None:
         return None
@@ -88,24 +88,26 @@ def find_grant(session: Session, secret: str, now: datetime) -> TokenGrant | Non
     return TokenGrant(token.key, AccountRef.parse(token.account), person_name, auth, token.last_used_at)
 
 
-def set_used(session: Session, key: str, now: datetime) -> None:
+def set_token_used(session: Session, key: str, now: datetime) -> None:
     """Record when a token was last used, unless it has been revoked meanwhile."""
-    session.exec(update(Token).where(col(Token.key) == key).values(last_used_at=now))
+    session.exec(update(ApiToken).where(col(ApiToken.key) == key).values(last_used_at=now))
 
 
-def of_person(session: Session, person_id: int) -> list[Token]:
+def list_tokens(session: Session, person_id: int) -> list[ApiToken]:
     """List the tokens of all of a person's accounts, oldest first. Expired ones are included."""
     query = (
-        select(Token).join(ACCOUNT, ACCOUNT.c.ref == Token.account).where(ACCOUNT.c.person_id == person_id)
+        select(ApiToken)
+        .join(ACCOUNT, ACCOUNT.c.ref == ApiToken.account)
+        .where(ACCOUNT.c.person_id == person_id)
     )
-    return list(session.exec(query.order_by(col(Token.at), Token.name)))
+    return list(session.exec(query.order_by(col(ApiToken.created_at), ApiToken.name)))
 
 
-def remove(session: Session, key: str) -> None:
+def delete_token(session: Session, key: str) -> None:
     """Revoke a token."""
-    session.exec(delete(Token).where(col(Token.key) == key))
+    session.exec(delete(ApiToken).where(col(ApiToken.key) == key))
 
 
-def delete_all(session: Session) -> int:
+def delete_all_tokens(session: Session) -> int:
     """Revoke every token on this server, and return their number."""
-    return session.exec(delete(Token)).rowcount
+    return session.exec(delete(ApiToken)).rowcount

@@ -7,15 +7,15 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select, update
 
 from bot.addresses import ChannelRef
-from storage.db.base import Model, StoredText, datetime_column, table
+from storage.db.base import Model, StoredText, datetime_column, get_table
 from storage.db.session import Session
 from storage.engine import outbox
 from storage.engine.outbox import IS_UNSENT, OutboxRow, OutboxState
-from storage.groups.tables import IS_COORDINATOR, in_own_groups
+from storage.groups.tables import IS_COORDINATOR, select_in_own_groups
 
-COMPARE: Final = "webhook compare"
+COMPARE_JOB: Final = "webhook compare"
 """The kind of job that checks a decision for changes. Its subject is the group's id and the short id: "7/D-4"."""
-FAILING_FROM: Final = 6
+FAILING_ATTEMPTS: Final = 6
 """A webhook counts as failing after this many attempts at one message, which take about 20 minutes."""
 
 
@@ -28,7 +28,7 @@ class Webhook(Model, table=True):
     group_id: int = Field(foreign_key="group.id", index=True)
     number: int
     host: StoredText
-    since: datetime = datetime_column()
+    created_at: datetime = datetime_column()
     owner_number: int = Field(sa_column_kwargs={"server_default": sa.text("0")})
     """The participant who is responsible for it (storage/integrations/recipients.py)."""
 
@@ -38,7 +38,7 @@ class Webhook(Model, table=True):
         return str(ChannelRef.for_webhook(self.key))
 
 
-class Heard(Model, table=True):
+class SentDecision(Model, table=True):
     """The state of a decision when its latest event was queued for a webhook."""
 
     __tablename__ = "sent_decision"
@@ -51,79 +51,79 @@ class Heard(Model, table=True):
     """Whether the decision had been implemented."""
 
 
-WEBHOOK, HEARD = table(Webhook), table(Heard)
-OF_COORDINATORS = in_own_groups(WEBHOOK, IS_COORDINATOR)
+WEBHOOK, SENT_DECISION = get_table(Webhook), get_table(SentDecision)
+INBOX_QUERY = select_in_own_groups(WEBHOOK, IS_COORDINATOR)
 """The inbox query for webhooks of the groups that the person coordinates."""
 
 
-def remove(session: Session, webhook: Webhook) -> None:
+def delete_webhook(session: Session, webhook: Webhook) -> None:
     """Delete a webhook and its queued messages."""
     session.write_deferred()
     session.exec(delete(OutboxRow).where(col(OutboxRow.address) == webhook.address))
-    session.exec(delete(Heard).where(col(Heard.webhook_key) == webhook.key))
+    session.exec(delete(SentDecision).where(col(SentDecision.webhook_key) == webhook.key))
     session.delete(webhook)
 
 
-def of_group(session: Session, group_id: int) -> list[Webhook]:
+def list_webhooks(session: Session, group_id: int) -> list[Webhook]:
     """List a group's webhooks by number."""
     query = select(Webhook).where(Webhook.group_id == group_id)
     return list(session.exec(query.order_by(col(Webhook.number))))
 
 
-def by_key(session: Session, key: str) -> Webhook | None:
+def find_by_key(session: Session, key: str) -> Webhook | None:
     """Return the webhook with this key, of any group."""
     return session.get(Webhook, key)
 
 
-def compare_soon(session: Session, group_id: int, short: str, at: datetime) -> None:
+def schedule_comparison(session: Session, group_id: int, short_id: str, now: datetime) -> None:
     """Schedule a check whether a decision, given by its short id or that of an item, has changed."""
-    if of_group(session, group_id):
-        outbox.schedule_job(session, COMPARE, f"{group_id}/{short.partition('.')[0]}", at)
+    if list_webhooks(session, group_id):
+        outbox.schedule_job(session, COMPARE_JOB, f"{group_id}/{short_id.partition('.')[0]}", now)
 
 
-def heard(session: Session, key: str, decision: str) -> Heard | None:
+def find_sent_decision(session: Session, key: str, decision: str) -> SentDecision | None:
     """Return what a webhook was last sent about a decision."""
-    return session.get(Heard, (key, decision))
+    return session.get(SentDecision, (key, decision))
 
 
-def hear(session: Session, key: str, decision: str, digest: str, *, is_done: bool) -> None:
+def save_sent_decision(session: Session, key: str, decision: str, digest: str, *, is_done: bool) -> None:
     """Record what a webhook is sent about a decision. The caller must hold the group's lock."""
-    session.merge(Heard(webhook_key=key, decision=decision, digest=digest, is_done=is_done))
+    session.merge(SentDecision(webhook_key=key, decision=decision, digest=digest, is_done=is_done))
 
 
 # Undelivered messages
 
 
-class Backlog(NamedTuple):
+class WebhookBacklog(NamedTuple):
     """The number of undelivered messages, whether one keeps failing, and why one was given up."""
 
-    waiting: int
+    undelivered: int
     is_failing: bool
-    trouble: str
+    failure: str
 
 
-def backlog(session: Session, address: str) -> Backlog:
+def get_backlog(session: Session, address: str) -> WebhookBacklog:
     """Summarise the messages that have not reached a webhook."""
-    query = select(func.count(), func.max(OutboxRow.tries), func.max(OutboxRow.trouble))
+    query = select(func.count(), func.max(OutboxRow.attempts), func.max(OutboxRow.failure))
     undelivered, attempts, failure = session.exec(query.where(OutboxRow.address == address, IS_UNSENT)).one()
-    return Backlog(undelivered, bool(failure) or (attempts or 0) >= FAILING_FROM, failure or "")
+    return WebhookBacklog(undelivered, bool(failure) or (attempts or 0) >= FAILING_ATTEMPTS, failure or "")
 
 
-def send_again(session: Session, address: str, at: datetime) -> None:
+def retry_messages(session: Session, address: str, now: datetime) -> None:
     """Retry a webhook's queued messages and dead letters now. They keep their ids."""
-    session.promised = True
+    session.wakes_scheduler = True
     unsent = (
         col(OutboxRow.address) == address,
-        col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.PARKED)),
+        col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.DEAD_LETTER)),
     )
     session.exec(
         update(OutboxRow)
         .where(*unsent)
-        .values(state=OutboxState.PENDING, not_before=at, attempts=0, failure="")
+        .values(state=OutboxState.PENDING, not_before=now, attempts=0, failure="")
     )
 
 
-def forget_failed(session: Session, address: str, of_kind: str) -> None:
+def delete_dead_letters(session: Session, address: str, kind: str) -> None:
     """Delete a webhook's dead letters of one kind."""
-    messages = col(OutboxRow.address) == address, col(OutboxRow.kind) == of_kind
-    session.exec(delete(OutboxRow).where(*messages, col(OutboxRow.state) == OutboxState.PARKED))
+    messages = col(OutboxRow.address) == address, col(OutboxRow.kind) == kind
+    session.exec(delete(OutboxRow).where(*messages, col(OutboxRow.state) == OutboxState.DEAD_LETTER))

@@ -7,14 +7,14 @@ import sqlalchemy as sa
 from sqlmodel import Field
 
 from bot.i18n import Text
-from storage.audit import ENTRY, personal_text_column
-from storage.db.base import Model, ReadModel, StoredText, datetime_column, personal_column, table
+from storage.audit import AUDIT_ENTRY, personal_text_column
+from storage.db.base import Model, ReadModel, StoredText, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.meetings.meetings import MEETING, Meeting, MeetingStatus
 from storage.members.memberships import name_column
 
 
-class TopicBase(Model):
+class AgendaItemBase(Model):
     """The columns of an agenda item.
 
     An item that a member added has its text in the audit entry `text_seq`. An item that was generated when the
@@ -25,25 +25,25 @@ class TopicBase(Model):
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(index=True)
     meeting_id: int = Field(foreign_key="meeting.id", index=True)
-    place: int = 0
+    position: int = 0
     """The position on the agenda, from 1. Before the meeting it is 0, or negative if the items were reordered."""
     raised_by: int = personal_column(Text("topics that you added"), kept=True, default=0)
     text_seq: int = 0
     title: StoredText = ""
-    about: StoredText = ""
+    short_ids: StoredText = ""
     minutes: int = 0
     """The time allotted to it, or 0."""
     taken_at: datetime | None = datetime_column(default=None, nullable=True)
     """When the meeting took it up."""
 
 
-class TopicRow(TopicBase, table=True):
+class AgendaItemRow(AgendaItemBase, table=True):
     """An agenda item."""
 
     __tablename__ = "agenda_item"
 
 
-class AgendaItem(TopicBase, ReadModel):
+class AgendaItem(AgendaItemBase, ReadModel):
     """An agenda item with its `text`, which is empty once erased, and the `name` of the member who added it."""
 
     name: str
@@ -54,39 +54,47 @@ class AgendaItem(TopicBase, ReadModel):
     """Whether the reader may not see it."""
 
     @property
-    def is_last(self) -> bool:
+    def is_other_business(self) -> bool:
         """Whether it is "Any other business"."""
         return not self.title and not self.text_seq
 
 
-TOPIC = table(TopicRow)
+AGENDA_ITEM = get_table(AgendaItemRow)
 _TEXT = sa.case(
-    (TOPIC.c.title != "", TOPIC.c.title),
-    else_=personal_text_column(TOPIC.c.group_id, TOPIC.c.text_seq, "text"),
+    (AGENDA_ITEM.c.title != "", AGENDA_ITEM.c.title),
+    else_=personal_text_column(AGENDA_ITEM.c.group_id, AGENDA_ITEM.c.text_seq, "text"),
 )
-_ADDED_AT = sa.select(ENTRY.c.at).where(ENTRY.c.group_id == TOPIC.c.group_id, ENTRY.c.seq == TOPIC.c.text_seq)
-_TOPICS = sa.select(
-    TOPIC,
-    name_column(TOPIC.c.group_id, TOPIC.c.raised_by).label("name"),
+_ADDED_AT = sa.select(AUDIT_ENTRY.c.created_at).where(
+    AUDIT_ENTRY.c.group_id == AGENDA_ITEM.c.group_id, AUDIT_ENTRY.c.seq == AGENDA_ITEM.c.text_seq
+)
+_AGENDA_ITEMS = sa.select(
+    AGENDA_ITEM,
+    name_column(AGENDA_ITEM.c.group_id, AGENDA_ITEM.c.raised_by).label("name"),
     _TEXT.label("text"),
-    _ADDED_AT.correlate(TOPIC).scalar_subquery().label("added_at"),
-).select_from(TOPIC)
+    _ADDED_AT.correlate(AGENDA_ITEM).scalar_subquery().label("added_at"),
+).select_from(AGENDA_ITEM)
 # Ordering by the bare column would make the database read the whole audit log instead of the index on subjects.
-_ENTRY_ORDER = ENTRY.c.seq + 0
+_ENTRY_ORDER = AUDIT_ENTRY.c.seq + 0
 
 
 def list_for_meeting(session: Session, meeting_id: int) -> list[AgendaItem]:
     """List a meeting's agenda items in order."""
-    query = _TOPICS.where(TOPIC.c.meeting_id == meeting_id).order_by(TOPIC.c.place, TOPIC.c.id)
+    query = _AGENDA_ITEMS.where(AGENDA_ITEM.c.meeting_id == meeting_id).order_by(
+        AGENDA_ITEM.c.position, AGENDA_ITEM.c.id
+    )
     return [AgendaItem.model_validate(row) for row in session.exec(query).all()]
 
 
-def left_over(session: Session, group_id: int) -> list[AgendaItem]:
+def list_carried_over(session: Session, group_id: int) -> list[AgendaItem]:
     """List up to 50 items that members added to ended or cancelled meetings and that were never taken up."""
     has_ended = MEETING.c.state.in_([MeetingStatus.ENDED, MeetingStatus.CANCELLED])
-    is_untaken = TOPIC.c.group_id == group_id, TOPIC.c.raised_by != 0, TOPIC.c.taken_at.is_(None)
-    query = _TOPICS.join(MEETING, MEETING.c.id == TOPIC.c.meeting_id)
-    statement = query.where(*is_untaken, has_ended).order_by(TOPIC.c.id).limit(50)
+    is_untaken = (
+        AGENDA_ITEM.c.group_id == group_id,
+        AGENDA_ITEM.c.raised_by != 0,
+        AGENDA_ITEM.c.taken_at.is_(None),
+    )
+    query = _AGENDA_ITEMS.join(MEETING, MEETING.c.id == AGENDA_ITEM.c.meeting_id)
+    statement = query.where(*is_untaken, has_ended).order_by(AGENDA_ITEM.c.id).limit(50)
     return [AgendaItem.model_validate(row) for row in session.exec(statement).all()]
 
 
@@ -94,31 +102,37 @@ class MinuteNote(NamedTuple):
     """A note in the minutes, with the `body` of its audit entry."""
 
     seq: int
-    at: datetime
-    by: int | None
+    created_at: datetime
+    author: int | None
     name: str
     text: str
     body: str
 
 
-def notes(session: Session, group_id: int, about: str, kind: str) -> list[MinuteNote]:
+def list_minute_notes(session: Session, group_id: int, short_id: str, kind: str) -> list[MinuteNote]:
     """List the notes of one kind on the meeting with the short id `short_id`, oldest first."""
     texts = (
-        name_column(ENTRY.c.group_id, ENTRY.c.by),
-        personal_text_column(ENTRY.c.group_id, ENTRY.c.seq, "text"),
+        name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor),
+        personal_text_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.seq, "text"),
     )
-    query = sa.select(ENTRY.c.seq, ENTRY.c.at, ENTRY.c.by, *texts, ENTRY.c.body)
-    query = query.where(ENTRY.c.group_id == group_id, ENTRY.c.subject == about, ENTRY.c.kind == kind)
+    query = sa.select(
+        AUDIT_ENTRY.c.seq, AUDIT_ENTRY.c.created_at, AUDIT_ENTRY.c.actor, *texts, AUDIT_ENTRY.c.body
+    )
+    query = query.where(
+        AUDIT_ENTRY.c.group_id == group_id, AUDIT_ENTRY.c.subject == short_id, AUDIT_ENTRY.c.kind == kind
+    )
     return [MinuteNote(*row) for row in session.exec(query.order_by(_ENTRY_ORDER)).all()]
 
 
-def why_changed(session: Session, meeting: Meeting) -> str:
+def get_change_reason(session: Session, meeting: Meeting) -> str:
     """Return the reason for the last edit or cancellation, or "" if none was given or it was erased."""
     kinds = "meeting.edited", "meeting.cancelled", "meeting.as-before"
     query = (
-        sa.select(personal_text_column(ENTRY.c.group_id, ENTRY.c.seq, "reason"))
+        sa.select(personal_text_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.seq, "reason"))
         .where(
-            ENTRY.c.group_id == meeting.group_id, ENTRY.c.subject == meeting.short, ENTRY.c.kind.in_(kinds)
+            AUDIT_ENTRY.c.group_id == meeting.group_id,
+            AUDIT_ENTRY.c.subject == meeting.short_id,
+            AUDIT_ENTRY.c.kind.in_(kinds),
         )
         .order_by(_ENTRY_ORDER.desc())
     )

@@ -10,14 +10,14 @@ from sqlmodel import Field, col, select
 from bot.i18n import Text
 from bot.models.members import JoinMethod
 from storage.db.base import (
-    ALWAYS,
+    EPOCH,
     Model,
     ReadModel,
     StoredText,
     datetime_column,
-    enum,
+    enum_column,
+    get_table,
     personal_column,
-    table,
 )
 from storage.db.session import Session
 from storage.db.upsert import upsert
@@ -28,14 +28,14 @@ from storage.groups.tables import (
     IS_CURRENT,
     MEMBERSHIP,
     STAKEHOLDER,
-    in_own_groups,
     is_in_own_group,
+    select_in_own_groups,
 )
-from storage.members.memberships import seat_of
+from storage.members.memberships import select_latest_membership_id
 
-CARD: Final = "meeting card"
+MEETING_CARD_KIND: Final = "meeting card"
 """The kind of message that shows a meeting: its agenda, then the speaker queue, then the minutes."""
-EVENT: Final = "meeting event"
+MEETING_EVENT_KIND: Final = "meeting event"
 """The kind of message that lists a meeting among the events of a server."""
 
 
@@ -61,24 +61,24 @@ class Meeting(Model, table=True):
     key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
     number: int
-    state: MeetingStatus = enum(MeetingStatus, default=MeetingStatus.PLANNED)
-    about: StoredText
+    state: MeetingStatus = enum_column(MeetingStatus, default=MeetingStatus.PLANNED)
+    title: StoredText
     link: StoredText
     """A link or a room, which may be empty. Only members see it."""
     starts_at: datetime = datetime_column()
-    lasts: int
-    rhythm: StoredText
+    duration_minutes: int
+    recurrence: StoredText
     """The recurrence rule, or empty for a single meeting."""
     anchor: datetime = datetime_column()
     """The first occurrence of the series."""
-    opened_by: int = personal_column(Text("meetings that you planned"), kept=True)
+    created_by: int = personal_column(Text("meetings that you planned"), kept=True)
     planned_at: datetime = datetime_column()
     changed_at: datetime = datetime_column()
     sequence: int = 0
     """The revision number for calendars (RFC 5545, section 3.8.7.4)."""
     is_posted: bool = False
     """Whether the agenda has been posted in the channel."""
-    is_kept: bool = False
+    is_confirmed: bool = False
     """Whether the chair has confirmed that it goes ahead with an empty agenda."""
     began_at: datetime | None = datetime_column(default=None, nullable=True)
     ended_at: datetime | None = datetime_column(default=None, nullable=True)
@@ -90,59 +90,59 @@ class Meeting(Model, table=True):
     """The audit entry of its end, or 0."""
 
     @property
-    def short(self) -> str:
+    def short_id(self) -> str:
         """The id that people type."""
         return f"M-{self.number}"
 
     @property
     def ends_at(self) -> datetime:
         """The planned end."""
-        return self.starts_at + timedelta(minutes=self.lasts)
+        return self.starts_at + timedelta(minutes=self.duration_minutes)
 
 
 class MeetingSnapshot(Model):
     """A copy of the values that editing or cancelling a meeting changes, and that Undo restores."""
 
     state: MeetingStatus
-    about: str
+    title: str
     link: str
     starts_at: datetime
-    lasts: int
-    rhythm: str
+    duration_minutes: int
+    recurrence: str
     anchor: datetime
 
 
-class TimeSearch(Model, table=True):
+class SchedulingPoll(Model, table=True):
     """The details of a meeting whose time is being chosen by a poll."""
 
     __tablename__ = "scheduling_poll"
 
-    poll: StoredText = Field(primary_key=True)
+    poll_key: StoredText = Field(primary_key=True)
     group_id: int = Field(foreign_key="group.id")
-    about: StoredText
+    title: StoredText
     link: StoredText
-    lasts: int
+    duration_minutes: int
 
 
 class OwnMeeting(NamedTuple):
     """An upcoming meeting with one member's reply to the invitation."""
 
     meeting: Meeting
-    answer: str | None
+    rsvp: str | None
     """None if they have not replied. Empty if it was moved or cancelled and they have to be told."""
 
 
-class PresenceRow(Model, table=True):
+class AttendanceRow(Model, table=True):
     """A participant's reply to the invitation to a meeting, and their attendance."""
 
     __tablename__ = "attendance"
 
     meeting_id: int = Field(foreign_key="meeting.id", primary_key=True)
     participant: int = personal_column(Text("meetings to which you came"), kept=True, primary_key=True)
-    answer: StoredText
+    rsvp: StoredText
     """Either "can", "cannot" or empty."""
-    here_at: datetime | None = datetime_column(default=None, nullable=True)
-    said_by: int = personal_column(kept=True, default=0)
+    arrived_at: datetime | None = datetime_column(default=None, nullable=True)
+    marked_by: int = personal_column(kept=True, default=0)
     """The participant who last marked them as present or absent, or 0."""
 
 
@@ -152,33 +152,33 @@ class Attendance(ReadModel):
     participant: int
     name: str
     stakeholder: str
-    answer: str
-    here_at: datetime | None
-    said_by: int
-    named_by: str
+    rsvp: str
+    arrived_at: datetime | None
+    marked_by: int
+    marked_by_name: str
     is_guest: bool
 
 
-MEETING, PRESENCE = table(Meeting), table(PresenceRow)
+MEETING, ATTENDANCE = get_table(Meeting), get_table(AttendanceRow)
 _HAS_NOT_BEGUN = MEETING.c.state.in_([MeetingStatus.PLANNED, MeetingStatus.CANCELLED])
 _IS_RUNNING = MEETING.c.state == MeetingStatus.RUNNING
-IS_COMING = in_own_groups(MEETING, _HAS_NOT_BEGUN)
+UPCOMING_INBOX_QUERY = select_in_own_groups(MEETING, _HAS_NOT_BEGUN)
 """The inbox query for meetings that have not begun in the person's groups."""
-RUNS = in_own_groups(MEETING, _IS_RUNNING)
+RUNNING_INBOX_QUERY = select_in_own_groups(MEETING, _IS_RUNNING)
 """The inbox query for running meetings in the person's groups."""
 
 
-def by_number(session: Session, group_id: int, number: int) -> Meeting | None:
+def find_by_number(session: Session, group_id: int, number: int) -> Meeting | None:
     """Return the group's meeting with this number, or None."""
     return session.exec(select(Meeting).where(Meeting.group_id == group_id, Meeting.number == number)).first()
 
 
-def find_anywhere(session: Session, key: str) -> Meeting | None:
+def find_by_key(session: Session, key: str) -> Meeting | None:
     """Return the meeting with this key in any group, or None."""
     return session.exec(select(Meeting).where(Meeting.key == key)).first()
 
 
-_AHEAD = (
+_UPCOMING = (
     select(Meeting)
     .where(Meeting.group_id == sa.bindparam("group_id"))
     .where(col(Meeting.state).in_([MeetingStatus.PLANNED, MeetingStatus.RUNNING]))
@@ -187,23 +187,25 @@ _AHEAD = (
 )
 
 
-def list_upcoming(session: Session, group_id: int, most: int) -> list[Meeting]:
+def list_upcoming(session: Session, group_id: int, limit: int) -> list[Meeting]:
     """List the meetings that are running or planned, earliest first."""
-    return list(session.exec(_AHEAD, params={"group_id": group_id, "limit": most}))
+    return list(session.exec(_UPCOMING, params={"group_id": group_id, "limit": limit}))
 
 
-def coming_for(session: Session, person_id: int, after: datetime, until: datetime) -> list[OwnMeeting]:
+def list_upcoming_for_person(
+    session: Session, person_id: int, after: datetime, until: datetime
+) -> list[OwnMeeting]:
     """List the meetings that start between two times in all of a person's groups, earliest first.
 
     A later meeting is included if it was moved or cancelled and the person has to be told.
     """
-    own = (PRESENCE.c.meeting_id == MEETING.c.id) & (PRESENCE.c.participant == MEMBERSHIP.c.number)
+    own = (ATTENDANCE.c.meeting_id == MEETING.c.id) & (ATTENDANCE.c.participant == MEMBERSHIP.c.number)
     is_near = (MEETING.c.starts_at <= until) & (MEETING.c.state == MeetingStatus.PLANNED)
-    has_changed = PRESENCE.c.answer == ""
+    has_changed = ATTENDANCE.c.rsvp == ""
     query = (
-        sa.select(Meeting, PRESENCE.c.answer)
+        sa.select(Meeting, ATTENDANCE.c.rsvp)
         .join_from(MEMBERSHIP, Meeting, MEETING.c.group_id == MEMBERSHIP.c.group_id)
-        .outerjoin(PRESENCE, own)
+        .outerjoin(ATTENDANCE, own)
         .where(MEMBERSHIP.c.person_id == person_id, IS_ACTIVE)
         .where(_HAS_NOT_BEGUN, MEETING.c.starts_at > after, is_near | has_changed)
         .order_by(MEETING.c.starts_at, MEETING.c.id)
@@ -211,13 +213,13 @@ def coming_for(session: Session, person_id: int, after: datetime, until: datetim
     return [OwnMeeting(*row) for row in session.exec(query).all()]
 
 
-def running(session: Session, group_id: int) -> list[Meeting]:
+def list_running(session: Session, group_id: int) -> list[Meeting]:
     """List the group's running meetings. There is usually at most one."""
     query = select(Meeting).where(Meeting.group_id == group_id, _IS_RUNNING)
     return list(session.exec(query.order_by(col(Meeting.starts_at))))
 
 
-def running_of(session: Session, person_id: int) -> list[Meeting]:
+def list_running_for_person(session: Session, person_id: int) -> list[Meeting]:
     """List the running meetings in all of a person's groups."""
     query = select(Meeting).where(is_in_own_group(MEETING, person_id), _IS_RUNNING)
     return list(session.exec(query.order_by(col(Meeting.starts_at))))
@@ -235,136 +237,145 @@ def _list_latest(
 
 
 def list_past(
-    session: Session, group_id: int, most: int, skip: int = 0, since: datetime = ALWAYS
+    session: Session, group_id: int, limit: int, offset: int = 0, since: datetime = EPOCH
 ) -> list[Meeting]:
     """List the ended meetings that were planned at or after `since`, latest first."""
-    return _list_latest(session, group_id, MeetingStatus.ENDED, most, skip, since)
+    return _list_latest(session, group_id, MeetingStatus.ENDED, limit, offset, since)
 
 
-def cancelled(session: Session, group_id: int, most: int, skip: int, since: datetime) -> list[Meeting]:
+def list_cancelled(
+    session: Session, group_id: int, limit: int, offset: int, since: datetime
+) -> list[Meeting]:
     """List the cancelled meetings that were planned at or after `since`, latest first."""
-    return _list_latest(session, group_id, MeetingStatus.CANCELLED, most, skip, since)
+    return _list_latest(session, group_id, MeetingStatus.CANCELLED, limit, offset, since)
 
 
-def dated(session: Session, group_id: int, since: datetime) -> list[Meeting]:
+def list_starting_after(session: Session, group_id: int, since: datetime) -> list[Meeting]:
     """List the meetings of any status that start after `since`, earliest first."""
     query = select(Meeting).where(Meeting.group_id == group_id, Meeting.starts_at > since)
     return list(session.exec(query.order_by(col(Meeting.starts_at))))
 
 
-def time_search(session: Session, poll: str) -> TimeSearch | None:
+def find_scheduling_poll(session: Session, poll_key: str) -> SchedulingPoll | None:
     """Return the details that were given for the scheduling poll with this key, or None."""
-    return session.get(TimeSearch, poll)
+    return session.get(SchedulingPoll, poll_key)
 
 
-def mark_changed(session: Session, meeting: Meeting, at: datetime) -> None:
+def mark_changed(session: Session, meeting: Meeting, now: datetime) -> None:
     """Start a new revision of a meeting for calendars, and queue updates of its card and its event."""
-    meeting.changed_at = at
+    meeting.changed_at = now
     meeting.sequence += 1
     refresh_card(session, meeting)
-    outbox.refresh_cards(session, EVENT, meeting.key)
+    outbox.refresh_cards(session, MEETING_EVENT_KIND, meeting.key)
 
 
 def refresh_card(session: Session, meeting: Meeting) -> None:
     """Queue an update of the meeting's cards."""
-    outbox.refresh_cards(session, CARD, meeting.key)
+    outbox.refresh_cards(session, MEETING_CARD_KIND, meeting.key)
 
 
 # Attendance
 
 
-def forget_answers(session: Session, meeting_id: int, but: str) -> None:
+def clear_rsvps(session: Session, meeting_id: int, kept_rsvp: str) -> None:
     """Clear the replies other than `kept_rsvp`, so that their authors are told of a change."""
-    others = col(PresenceRow.meeting_id) == meeting_id, col(PresenceRow.answer) != but
-    session.exec(sa.update(PresenceRow).where(*others).values(rsvp=""))
+    others = col(AttendanceRow.meeting_id) == meeting_id, col(AttendanceRow.rsvp) != kept_rsvp
+    session.exec(sa.update(AttendanceRow).where(*others).values(rsvp=""))
 
 
-def forget_presence(session: Session, meeting_id: int) -> None:
+def delete_attendance(session: Session, meeting_id: int) -> None:
     """Delete all replies to a meeting that has not begun."""
-    session.exec(sa.delete(PresenceRow).where(col(PresenceRow.meeting_id) == meeting_id))
+    session.exec(sa.delete(AttendanceRow).where(col(AttendanceRow.meeting_id) == meeting_id))
 
 
-def expect_all(session: Session, group_id: int, meeting_id: int) -> None:
+def add_missing_rsvps(session: Session, group_id: int, meeting_id: int) -> None:
     """Add an empty reply for each member who has not replied, so that they are told of a change."""
-    replied = select(PresenceRow.participant).where(PresenceRow.meeting_id == meeting_id)
+    replied = select(AttendanceRow.participant).where(AttendanceRow.meeting_id == meeting_id)
     missing = sa.select(sa.literal(meeting_id), MEMBERSHIP.c.number, sa.literal("")).where(
         MEMBERSHIP.c.group_id == group_id, IS_CURRENT, MEMBERSHIP.c.number.not_in(replied)
     )
-    session.exec(sa.insert(PRESENCE).from_select(["meeting_id", "participant", "rsvp"], missing))
+    session.exec(sa.insert(ATTENDANCE).from_select(["meeting_id", "participant", "rsvp"], missing))
 
 
-def who_has_to_hear(session: Session, group_id: int, meeting_id: int) -> list[int]:
+def list_person_ids_to_notify(session: Session, group_id: int, meeting_id: int) -> list[int]:
     """List the person ids of the members who have not replied since the meeting changed."""
     is_member = (
-        (MEMBERSHIP.c.group_id == group_id) & (MEMBERSHIP.c.number == PRESENCE.c.participant) & IS_CURRENT
+        (MEMBERSHIP.c.group_id == group_id) & (MEMBERSHIP.c.number == ATTENDANCE.c.participant) & IS_CURRENT
     )
-    query = sa.select(MEMBERSHIP.c.person_id).join_from(PRESENCE, MEMBERSHIP, is_member)
-    return list(session.scalars(query.where(PRESENCE.c.meeting_id == meeting_id, PRESENCE.c.answer == "")))
+    query = sa.select(MEMBERSHIP.c.person_id).join_from(ATTENDANCE, MEMBERSHIP, is_member)
+    return list(session.scalars(query.where(ATTENDANCE.c.meeting_id == meeting_id, ATTENDANCE.c.rsvp == "")))
 
 
-def answers(session: Session, meeting_id: int) -> list[tuple[int, str]]:
+def list_rsvps(session: Session, meeting_id: int) -> list[tuple[int, str]]:
     """List the stored replies as pairs of participant number and reply."""
-    query = select(PresenceRow.participant, PresenceRow.answer).where(PresenceRow.meeting_id == meeting_id)
+    query = select(AttendanceRow.participant, AttendanceRow.rsvp).where(
+        AttendanceRow.meeting_id == meeting_id
+    )
     return [(participant, reply) for participant, reply in session.exec(query).all()]
 
 
 _MARKED_BY = MEMBERSHIP.alias("marker")
-_PRESENCE_AT = (
+_ATTENDANCE_LIST = (
     sa.select(
-        PRESENCE.c.participant,
+        ATTENDANCE.c.participant,
         MEMBERSHIP.c.name,
         sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder"),
-        PRESENCE.c.answer,
-        PRESENCE.c.here_at,
-        PRESENCE.c.said_by,
+        ATTENDANCE.c.rsvp,
+        ATTENDANCE.c.arrived_at,
+        ATTENDANCE.c.marked_by,
         sa.func.coalesce(_MARKED_BY.c.name, "").label("marked_by_name"),
-        (MEMBERSHIP.c.arrival == JoinMethod.GUEST.value).label("is_guest"),
+        (MEMBERSHIP.c.join_method == JoinMethod.GUEST.value).label("is_guest"),
     )
-    .join_from(PRESENCE, MEETING, MEETING.c.id == PRESENCE.c.meeting_id)
-    .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(MEETING.c.group_id, PRESENCE.c.participant))
-    .outerjoin(_MARKED_BY, _MARKED_BY.c.id == seat_of(MEETING.c.group_id, PRESENCE.c.said_by))
+    .join_from(ATTENDANCE, MEETING, MEETING.c.id == ATTENDANCE.c.meeting_id)
+    .join(
+        MEMBERSHIP,
+        MEMBERSHIP.c.id == select_latest_membership_id(MEETING.c.group_id, ATTENDANCE.c.participant),
+    )
+    .outerjoin(
+        _MARKED_BY, _MARKED_BY.c.id == select_latest_membership_id(MEETING.c.group_id, ATTENDANCE.c.marked_by)
+    )
     .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
-    .where(PRESENCE.c.meeting_id == sa.bindparam("meeting_id"))
-    .order_by(sa.func.coalesce(STAKEHOLDER.c.place, -1), MEMBERSHIP.c.folded, MEMBERSHIP.c.id)
+    .where(ATTENDANCE.c.meeting_id == sa.bindparam("meeting_id"))
+    .order_by(sa.func.coalesce(STAKEHOLDER.c.position, -1), MEMBERSHIP.c.normalized_name, MEMBERSHIP.c.id)
 )
 
 
 def list_attendance(session: Session, meeting_id: int) -> list[Attendance]:
     """List everyone's reply and attendance, ordered by stakeholder group and name."""
-    rows = session.exec(_PRESENCE_AT, params={"meeting_id": meeting_id}).all()
+    rows = session.exec(_ATTENDANCE_LIST, params={"meeting_id": meeting_id}).all()
     return [Attendance.model_validate(row) for row in rows]
 
 
-def answer(
+def set_attendance(
     session: Session,
     meeting: Meeting,
     participant: int,
-    said: str,
-    here_at: datetime | None,
-    said_by: int = 0,
+    rsvp: str,
+    arrived_at: datetime | None,
+    marked_by: int = 0,
 ) -> None:
     """Set a participant's reply and attendance, and queue an update of the card."""
     session.exec(
-        upsert(session, PresenceRow),
+        upsert(session, AttendanceRow),
         params={
             "meeting_id": meeting.id,
             "participant": participant,
-            "rsvp": said,
-            "arrived_at": here_at,
-            "marked_by": said_by,
+            "rsvp": rsvp,
+            "arrived_at": arrived_at,
+            "marked_by": marked_by,
         },
     )
     refresh_card(session, meeting)
 
 
-def visitor(session: Session, group_id: int, name: str) -> int | None:
+def find_returning_guest(session: Session, group_id: int, name: str) -> int | None:
     """Return the number of a guest without an account who attended before, by normalized name, or None."""
     has_attended = sa.exists().where(
-        PRESENCE.c.participant == MEMBERSHIP.c.number,
-        PRESENCE.c.meeting_id == MEETING.c.id,
+        ATTENDANCE.c.participant == MEMBERSHIP.c.number,
+        ATTENDANCE.c.meeting_id == MEETING.c.id,
         MEETING.c.group_id == MEMBERSHIP.c.group_id,
     )
-    named = MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.folded == name, ~IS_CURRENT, ~HAS_ACCOUNT
+    named = MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.normalized_name == name, ~IS_CURRENT, ~HAS_ACCOUNT
     query = (
         sa.select(MEMBERSHIP.c.number).where(*named, has_attended).order_by(MEMBERSHIP.c.id.desc()).limit(1)
     )

@@ -6,22 +6,22 @@ from storage.db.base import Model, StoredText
 from storage.db.session import Session
 
 
-class ApprovedMinutesRow(Model, table=True):
+class ApprovedMinutes(Model, table=True):
     """The approved minutes of a meeting, as packed replies."""
 
     __tablename__ = "approved_minutes"
 
     meeting_id: int = Field(foreign_key="meeting.id", primary_key=True)
     text: StoredText
-    for_others: StoredText
+    public_text: StoredText
     """The version for non-members, without apologies and without anything that is not public."""
 
 
-def add(session: Session, meeting_id: int, text: str, for_others: str) -> None:
+def add_minutes(session: Session, meeting_id: int, text: str, public_text: str) -> None:
     """Store the approved minutes of a meeting."""
-    session.add(ApprovedMinutesRow(meeting_id=meeting_id, text=text, for_others=for_others))
+    session.add(ApprovedMinutes(meeting_id=meeting_id, text=text, public_text=public_text))
 
 
-def of_meeting(session: Session, meeting_id: int) -> ApprovedMinutesRow | None:
+def find_minutes(session: Session, meeting_id: int) -> ApprovedMinutes | None:
     """Return a meeting's approved minutes, or None if they are not approved yet or were empty."""
-    return session.get(ApprovedMinutesRow, meeting_id)
+    return session.get(ApprovedMinutes, meeting_id)

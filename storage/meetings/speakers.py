@@ -7,11 +7,11 @@ from sqlmodel import Field, col
 
 from bot.i18n import Text
 from bot.models.members import JoinMethod
-from storage.db.base import Model, ReadModel, personal_column, table
+from storage.db.base import Model, ReadModel, get_table, personal_column
 from storage.db.session import Session
 from storage.groups.tables import MEMBERSHIP, STAKEHOLDER
 from storage.meetings.meetings import MEETING
-from storage.members.memberships import seat_of
+from storage.members.memberships import select_latest_membership_id
 
 
 class SpeechBase(Model):
@@ -20,15 +20,15 @@ class SpeechBase(Model):
     id: int = Field(default=None, primary_key=True)
     meeting_id: int = Field(foreign_key="meeting.id", index=True)
     participant: int = personal_column(Text("meetings in which you asked to speak"), kept=True)
-    topic: int
+    agenda_position: int
     """The position of the agenda item."""
     is_next: bool = False
     """Whether they have been announced as the next speaker, so that nobody overtakes them."""
-    turn: int = 0
+    speaking_order: int = 0
     """The position among those who spoke in the meeting, from 1. It is 0 while they are in the queue."""
-    is_order: bool = False
+    is_point_of_order: bool = False
     """Whether it is a point of order, which goes first and does not count as a turn."""
-    about: str = personal_column(default="")
+    subject: str = personal_column(default="")
     """What they want to speak about, if they said so."""
 
 
@@ -46,17 +46,20 @@ class Speech(SpeechBase, ReadModel):
     is_guest: bool = False
 
 
-SPEECH = table(SpeechRow)
+SPEECH = get_table(SpeechRow)
 
 
-def of_meeting(session: Session, meeting_id: int) -> list[Speech]:
+def list_speeches(session: Session, meeting_id: int) -> list[Speech]:
     """List everyone who has spoken or is in the queue, in the order of their requests."""
     stakeholder = sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder")
-    is_guest = (MEMBERSHIP.c.arrival == JoinMethod.GUEST.value).label("is_guest")
+    is_guest = (MEMBERSHIP.c.join_method == JoinMethod.GUEST.value).label("is_guest")
     query = (
         sa.select(SPEECH, MEMBERSHIP.c.name, stakeholder, is_guest)
         .join_from(SPEECH, MEETING, MEETING.c.id == SPEECH.c.meeting_id)
-        .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(MEETING.c.group_id, SPEECH.c.participant))
+        .join(
+            MEMBERSHIP,
+            MEMBERSHIP.c.id == select_latest_membership_id(MEETING.c.group_id, SPEECH.c.participant),
+        )
         .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
         .where(SPEECH.c.meeting_id == meeting_id)
         .order_by(SPEECH.c.id)
@@ -64,13 +67,21 @@ def of_meeting(session: Session, meeting_id: int) -> list[Speech]:
     return [Speech.model_validate(row) for row in session.exec(query).all()]
 
 
-def counts(session: Session, group_id: int, since: datetime, until: datetime) -> dict[str, int]:
+def count_speeches(session: Session, group_id: int, since: datetime, until: datetime) -> dict[str, int]:
     """Count speeches by stakeholder group, in meetings that began after `since` and up to `until`."""
-    began = MEETING.c.group_id == group_id, MEETING.c.began_at > since, SPEECH.c.turn > 0, ~SPEECH.c.is_order
+    began = (
+        MEETING.c.group_id == group_id,
+        MEETING.c.began_at > since,
+        SPEECH.c.speaking_order > 0,
+        ~SPEECH.c.is_point_of_order,
+    )
     query = (
         sa.select(STAKEHOLDER.c.name, sa.func.count().label("speeches"))
         .join_from(MEETING, SPEECH, SPEECH.c.meeting_id == MEETING.c.id)
-        .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(MEETING.c.group_id, SPEECH.c.participant))
+        .join(
+            MEMBERSHIP,
+            MEMBERSHIP.c.id == select_latest_membership_id(MEETING.c.group_id, SPEECH.c.participant),
+        )
         .join(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
         .where(*began, MEETING.c.began_at <= until)
         .group_by(STAKEHOLDER.c.name)
@@ -78,7 +89,7 @@ def counts(session: Session, group_id: int, since: datetime, until: datetime) ->
     return {row.name: row.speeches for row in session.exec(query).all()}
 
 
-def forget_waiting(session: Session, meeting_id: int) -> None:
+def clear_queue(session: Session, meeting_id: int) -> None:
     """Empty a meeting's speaker queue."""
-    queued = col(SpeechRow.meeting_id) == meeting_id, col(SpeechRow.turn) == 0
+    queued = col(SpeechRow.meeting_id) == meeting_id, col(SpeechRow.speaking_order) == 0
     session.exec(sa.delete(SpeechRow).where(*queued))

@@ -11,7 +11,7 @@ from sqlmodel import Field
 
 from bot.frozen import frozen
 from bot.i18n import Text
-from storage.db.base import Model, datetime_column, personal_column, table
+from storage.db.base import Model, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.groups.tables import MEMBERSHIP
 
@@ -36,14 +36,14 @@ class AlternateRow(Model, table=True):
     )
 
     id: int = Field(default=None, primary_key=True)
-    seat_id: int = personal_column(Text("substitutes"), kept=True, foreign_key="membership.id")
+    membership_id: int = personal_column(Text("substitutes"), kept=True, foreign_key="membership.id")
     alternate_id: int = personal_column(kept=True, foreign_key="membership.id", index=True)
-    asked_at: datetime = datetime_column()
+    requested_at: datetime = datetime_column()
     accepted_at: datetime | None = datetime_column(default=None, nullable=True)
     ended_at: datetime | None = datetime_column(default=None, nullable=True)
 
 
-ALTERNATE = table(AlternateRow)
+ALTERNATE = get_table(AlternateRow)
 
 
 @frozen
@@ -59,11 +59,11 @@ class Alternate:
     """The membership of the person who was asked."""
     alternate_name: str
     accepted_at: datetime | None
-    stale: bool
+    is_stale: bool
 
 
 _HOLDER, _OTHER = MEMBERSHIP.alias("holder"), MEMBERSHIP.alias("other")
-_BOTH_CURRENT = _HOLDER.c.until.is_(None) & _OTHER.c.until.is_(None)
+_BOTH_CURRENT = _HOLDER.c.ended_at.is_(None) & _OTHER.c.ended_at.is_(None)
 _ALTERNATES = (
     sa.select(
         ALTERNATE.c.id,
@@ -75,7 +75,7 @@ _ALTERNATES = (
         ALTERNATE.c.accepted_at,
         ~_BOTH_CURRENT,
     )
-    .join_from(ALTERNATE, _HOLDER, _HOLDER.c.id == ALTERNATE.c.seat_id)
+    .join_from(ALTERNATE, _HOLDER, _HOLDER.c.id == ALTERNATE.c.membership_id)
     .join(_OTHER, _OTHER.c.id == ALTERNATE.c.alternate_id)
     .where(ALTERNATE.c.ended_at.is_(None))
 )
@@ -86,28 +86,28 @@ def _find_alternate(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Alt
     return Alternate(*row) if row else None
 
 
-def of(session: Session, seat_id: int) -> Alternate | None:
+def find_for_member(session: Session, membership_id: int) -> Alternate | None:
     """Return a member's requested or accepted alternate, even if stale."""
-    return _find_alternate(session, _ALTERNATES.where(ALTERNATE.c.seat_id == seat_id))
+    return _find_alternate(session, _ALTERNATES.where(ALTERNATE.c.membership_id == membership_id))
 
 
-def standing_in(session: Session, seat_id: int) -> Alternate | None:
+def find_represented(session: Session, membership_id: int) -> Alternate | None:
     """Return the accepted request that makes this member somebody's alternate."""
-    query = _ALTERNATES.where(ALTERNATE.c.alternate_id == seat_id, _BOTH_CURRENT)
+    query = _ALTERNATES.where(ALTERNATE.c.alternate_id == membership_id, _BOTH_CURRENT)
     return _find_alternate(session, query.where(ALTERNATE.c.accepted_at.is_not(None)))
 
 
-_ASKED = _ALTERNATES.where(
+_UNANSWERED = _ALTERNATES.where(
     _OTHER.c.person_id == sa.bindparam("person_id"), _BOTH_CURRENT, ALTERNATE.c.accepted_at.is_(None)
 ).order_by(ALTERNATE.c.id)
 
 
-def asked(session: Session, person_id: int) -> list[Alternate]:
+def list_unanswered_requests(session: Session, person_id: int) -> list[Alternate]:
     """List the requests that a person has not answered, in all their groups."""
-    return [Alternate(*row) for row in session.exec(_ASKED, params={"person_id": person_id}).all()]
+    return [Alternate(*row) for row in session.exec(_UNANSWERED, params={"person_id": person_id}).all()]
 
 
-WAITING = (
+INBOX_QUERY = (
     sa.select(MEMBERSHIP.c.id)
     .join(ALTERNATE, ALTERNATE.c.alternate_id == MEMBERSHIP.c.id)
     .where(
@@ -119,16 +119,16 @@ WAITING = (
 """The inbox query for requests that the person has not answered."""
 
 
-def ask(session: Session, seat_id: int, alternate_id: int, at: datetime) -> None:
+def add_request(session: Session, membership_id: int, alternate_id: int, now: datetime) -> None:
     """Add a member's request for an alternate."""
-    session.add(AlternateRow(seat_id=seat_id, alternate_id=alternate_id, asked_at=at))
+    session.add(AlternateRow(membership_id=membership_id, alternate_id=alternate_id, requested_at=now))
 
 
-def accept(session: Session, alternate: Alternate, at: datetime) -> None:
+def accept_request(session: Session, alternate: Alternate, now: datetime) -> None:
     """Mark a request as accepted."""
-    session.get_one(AlternateRow, alternate.id).accepted_at = at
+    session.get_one(AlternateRow, alternate.id).accepted_at = now
 
 
-def end(session: Session, alternate: Alternate, at: datetime) -> None:
+def end_request(session: Session, alternate: Alternate, now: datetime) -> None:
     """End a request, whether or not it was accepted."""
-    session.get_one(AlternateRow, alternate.id).ended_at = at
+    session.get_one(AlternateRow, alternate.id).ended_at = now

@@ -7,12 +7,12 @@ from sqlmodel import Field, col, select
 
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.db.base import Model, datetime_column, enum, personal_column, table
+from storage.db.base import Model, datetime_column, enum_column, get_table, personal_column
 from storage.db.session import Session
 from storage.groups.tables import MEMBERSHIP, PERSON
 
 
-class DisqualificationRow(Model, table=True):
+class Disqualification(Model, table=True):
     """A bar on appointing the holder of a membership to `role` or a higher one.
 
     It applies to the person, so leaving and joining again does not lift it.
@@ -21,59 +21,61 @@ class DisqualificationRow(Model, table=True):
     __tablename__ = "disqualification"
 
     id: int | None = Field(default=None, primary_key=True)
-    seat_id: int = personal_column(
+    membership_id: int = personal_column(
         Text("offices that only a vote can give back to you"),
         kept=True,
         foreign_key="membership.id",
         index=True,
     )
-    role: Role = enum(Role)
-    until: datetime = datetime_column()
+    role: Role = enum_column(Role)
+    ends_at: datetime = datetime_column()
 
 
-DISQUALIFICATION = table(DisqualificationRow)
+DISQUALIFICATION = get_table(Disqualification)
 _OWN = MEMBERSHIP.alias("own_membership")
 
 
-def _select_seats(group_id: object, person_id: object) -> sa.Select[int]:
+def _select_membership_ids(group_id: object, person_id: object) -> sa.Select[int]:
     own = sa.select(_OWN.c.id).where(_OWN.c.person_id == person_id, _OWN.c.group_id == group_id)
     return own.correlate_except(_OWN)
 
 
 def is_disqualified(now: datetime) -> sa.Exists:
     """Return the condition that the holder of a `MEMBERSHIP` row is disqualified from any office."""
-    own = DISQUALIFICATION.c.seat_id.in_(_select_seats(MEMBERSHIP.c.group_id, MEMBERSHIP.c.person_id))
-    return sa.exists().where(own, DISQUALIFICATION.c.until > now)
+    own = DISQUALIFICATION.c.membership_id.in_(
+        _select_membership_ids(MEMBERSHIP.c.group_id, MEMBERSHIP.c.person_id)
+    )
+    return sa.exists().where(own, DISQUALIFICATION.c.ends_at > now)
 
 
-def add(session: Session, seat_id: int, role: Role, until: datetime) -> None:
+def add_disqualification(session: Session, membership_id: int, role: Role, ends_at: datetime) -> None:
     """Disqualify the holder of a membership."""
-    session.add(DisqualificationRow(seat_id=seat_id, role=role, until=until))
+    session.add(Disqualification(membership_id=membership_id, role=role, ends_at=ends_at))
 
 
-def lift(session: Session, group_id: int, person_id: int, role: str) -> None:
+def lift_disqualification(session: Session, group_id: int, person_id: int, role: str) -> None:
     """Lift a person's disqualification from one office."""
-    own = col(DisqualificationRow.seat_id).in_(_select_seats(group_id, person_id))
-    session.exec(sa.delete(DisqualificationRow).where(own, col(DisqualificationRow.role) == role))
+    own = col(Disqualification.membership_id).in_(_select_membership_ids(group_id, person_id))
+    session.exec(sa.delete(Disqualification).where(own, col(Disqualification.role) == role))
 
 
 def find_end(session: Session, group_id: int, person_id: int, role: Role, now: datetime) -> datetime | None:
     """Return when a person can next be appointed to a role, or None if they can be now."""
-    own = col(DisqualificationRow.seat_id).in_(_select_seats(group_id, person_id))
+    own = col(Disqualification.membership_id).in_(_select_membership_ids(group_id, person_id))
     return _find_latest(session, own, role, now)
 
 
 def find_end_for_erased(session: Session, group_id: int, role: Role, now: datetime) -> datetime | None:
     """Return until when any erased member of a group is disqualified from a role, or None if none is."""
     members = sa.select(MEMBERSHIP.c.id).join(PERSON, PERSON.c.id == MEMBERSHIP.c.person_id)
-    erased = col(DisqualificationRow.seat_id).in_(
+    erased = col(Disqualification.membership_id).in_(
         members.where(MEMBERSHIP.c.group_id == group_id, PERSON.c.name == "")
     )
     return _find_latest(session, erased, role, now)
 
 
 def _find_latest(
-    session: Session, whose: sa.ColumnElement[bool], role: Role, now: datetime
+    session: Session, condition: sa.ColumnElement[bool], role: Role, now: datetime
 ) -> datetime | None:
-    current = session.exec(select(DisqualificationRow).where(whose, DisqualificationRow.until > now)).all()
-    return max((row.until for row in current if row.role.rank <= role.rank), default=None)
+    current = session.exec(select(Disqualification).where(condition, Disqualification.ends_at > now)).all()
+    return max((row.ends_at for row in current if row.role.rank <= role.rank), default=None)

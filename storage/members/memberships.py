@@ -17,25 +17,24 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.members import (
     NEW_MEMBER_PERIOD,
-    ROLE_WORDS,
+    ROLE_ALIASES,
     GroupStatus,
     InvitationStatus,
     JoinMethod,
     Membership,
     Role,
-    higher,
+    get_effective_role,
     is_active_member,
 )
 from storage.account import linking
-from storage.db.base import Model, datetime_column, personal_column, table
-from storage.db.normalize import confusable_skeleton, in_brackets, normalize_name
+from storage.db.base import Model, datetime_column, get_table, personal_column
+from storage.db.normalize import confusable_skeleton, list_bracketed_parts, normalize_name
 from storage.db.session import Session
 from storage.groups.tables import (
     ACCOUNT,
-    BY_PERSON,
     GROUP,
     HAS_ACCOUNT,
-    HAS_COME,
+    HAS_JOINED,
     IS_ACTIVE,
     IS_COORDINATOR,
     IS_CURRENT,
@@ -43,29 +42,30 @@ from storage.groups.tables import (
     MEMBERSHIP,
     PERSON,
     STAKEHOLDER,
+    USE_CURRENT_INDEX,
     MembershipRow,
     PersonRow,
-    in_own_groups,
-    is_new,
-    is_sitting,
+    is_current_membership,
+    is_new_member,
+    select_in_own_groups,
 )
 from storage.members import people, voter_history
-from storage.members.people import SEAT_COLUMNS
+from storage.members.people import MEMBERSHIP_COLUMNS
 
 
-class AbsenceRow(Model, table=True):
+class Absence(Model, table=True):
     """A period for which a member has said that they are away. Those of one membership never overlap."""
 
     __tablename__ = "absence"
     __table_args__ = (sa.Index("ix_absence_end", "membership_id", "ends_at"),)
 
     id: int = Field(default=None, primary_key=True)
-    seat_id: int = personal_column(Text("absences"), foreign_key="membership.id")
-    since: datetime = datetime_column()
-    until: datetime = datetime_column()
+    membership_id: int = personal_column(Text("absences"), foreign_key="membership.id")
+    starts_at: datetime = datetime_column()
+    ends_at: datetime = datetime_column()
 
 
-ABSENCE = table(AbsenceRow)
+ABSENCE = get_table(Absence)
 
 
 @frozen
@@ -79,52 +79,52 @@ class Member(Membership):
     region: str
     affiliation: str
     pending: bool
-    moved_at: datetime | None
-    since: datetime
-    until: datetime | None
+    stakeholder_changed_at: datetime | None
+    joined_at: datetime
+    ended_at: datetime | None
     removed: bool
-    asked_role: str
-    asked_id: int | None
-    asked_stakeholder: str
-    answered_at: datetime | None
-    arrival: JoinMethod
-    namesake: int
-    expected: bool
+    requested_role: str
+    requested_stakeholder_id: int | None
+    requested_stakeholder: str
+    reviewed_at: datetime | None
+    join_method: JoinMethod
+    namesake_number: int
+    is_expected: bool
     """Whether they are listed or invited, and have not taken up the membership yet."""
     invitation: InvitationStatus
-    gone_at: datetime | None
+    deactivated_at: datetime | None
     lost_role: bool
-    by_mail: bool
-    term_until: datetime | None
-    terms: int
+    started_by_email: bool
+    term_ends_at: datetime | None
+    term_count: int
     mandate_poll_id: int | None
     mapped_role: str
 
     @property
-    def is_present(self) -> bool:
+    def is_active(self) -> bool:
         """Whether the membership is current and approved, and they have not left the group's channels."""
-        return self.until is None and is_active_member(self.pending, self.gone_at is not None)
+        return self.ended_at is None and is_active_member(self.pending, self.deactivated_at is not None)
 
     @property
-    def acts_as(self) -> Role:
+    def effective_role(self) -> Role:
         """The higher of their own and their temporary role, or observer while they are pending or deactivated."""
-        is_active = is_active_member(self.pending, self.gone_at is not None)
-        return higher(self.role, self.lent) if is_active else Role.OBSERVER
+        is_active = is_active_member(self.pending, self.deactivated_at is not None)
+        return get_effective_role(self.role, self.temporary_role) if is_active else Role.OBSERVER
 
-    def is_new(self, at: datetime) -> bool:
+    def is_new(self, now: datetime) -> bool:
         """Return whether they joined without approval shortly before a given time."""
-        return self.arrival is JoinMethod.JOINED and at - self.since < NEW_MEMBER_PERIOD
+        return self.join_method is JoinMethod.JOINED and now - self.joined_at < NEW_MEMBER_PERIOD
 
     @property
-    def mark(self) -> tuple[tuple[str, str], ...]:
+    def button_payload(self) -> tuple[tuple[str, str], ...]:
         """The button payload that identifies this membership."""
         return (("group", str(self.group_id)), ("who", f"#{self.number}"))
 
 
-_ASKED = STAKEHOLDER.alias("requested")
+_REQUESTED = STAKEHOLDER.alias("requested")
 _MEMBERS = (
     sa.select(
-        *SEAT_COLUMNS,
+        *MEMBERSHIP_COLUMNS,
         *MEMBERSHIP.c["group_id", "person_id", "name", "stakeholder_id", "region", "affiliation", "pending"],
         *MEMBERSHIP.c[
             "stakeholder_changed_at",
@@ -134,25 +134,25 @@ _MEMBERS = (
             "requested_role",
             "requested_stakeholder_id",
         ],
-        sa.func.coalesce(_ASKED.c.name, ""),
+        sa.func.coalesce(_REQUESTED.c.name, ""),
         *MEMBERSHIP.c["reviewed_at", "join_method", "namesake_number"],
-        ~HAS_COME,
+        ~HAS_JOINED,
         *MEMBERSHIP.c["invitation", "deactivated_at", "lost_role", "started_by_email"],
         *MEMBERSHIP.c["term_ends_at", "term_count", "mandate_poll_id", "mapped_role"],
     )
     .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
-    .outerjoin(_ASKED, _ASKED.c.id == MEMBERSHIP.c.asked_id)
+    .outerjoin(_REQUESTED, _REQUESTED.c.id == MEMBERSHIP.c.requested_stakeholder_id)
 )
 """Selects the fields of `Member`, in order."""
-_LIST_ORDER = sa.func.coalesce(STAKEHOLDER.c.place, -1), MEMBERSHIP.c.folded, MEMBERSHIP.c.id
+_LIST_ORDER = sa.func.coalesce(STAKEHOLDER.c.position, -1), MEMBERSHIP.c.normalized_name, MEMBERSHIP.c.id
 
 
 def _list_members(session: Session, query: sa.Select[*tuple[Any, ...]], **params: object) -> list[Member]:
     return [Member(*row) for row in session.exec(query, params=params).all()]
 
 
-def _needs_decision(seat: sa.FromClause) -> sa.ColumnElement[bool]:
-    return seat.c.pending | (seat.c.requested_role != "") | (seat.c.namesake_number != 0)
+def _needs_decision(membership: sa.FromClause) -> sa.ColumnElement[bool]:
+    return membership.c.pending | (membership.c.requested_role != "") | (membership.c.namesake_number != 0)
 
 
 # Expressions for other queries
@@ -160,7 +160,9 @@ def _needs_decision(seat: sa.FromClause) -> sa.ColumnElement[bool]:
 _NEWEST = MEMBERSHIP.alias()
 
 
-def seat_of(group: sa.ColumnElement[Any], participant: sa.ColumnElement[Any]) -> sa.ScalarSelect[int]:
+def select_latest_membership_id(
+    group: sa.ColumnElement[Any], participant: sa.ColumnElement[Any]
+) -> sa.ScalarSelect[int]:
     """Return a subquery for the id of a participant's newest membership, to join with `MEMBERSHIP.c.id`.
 
     It uses the index on numbers. With a join on group and number, SQLite reads the whole group for each row.
@@ -177,7 +179,7 @@ def name_column(group: sa.ColumnElement[Any], participant: sa.ColumnElement[Any]
     """Return an expression for a participant's name, which is empty if there is none."""
     name = (
         sa.select(MEMBERSHIP.c.name)
-        .where(MEMBERSHIP.c.id == seat_of(group, participant))
+        .where(MEMBERSHIP.c.id == select_latest_membership_id(group, participant))
         .correlate(group.table)
     )
     return sa.func.coalesce(name.scalar_subquery(), "")
@@ -199,7 +201,7 @@ _IS_SUPERSEDED = sa.exists().where(
 _LATEST_BY_PERSON = (
     _IN_GROUP.where(MEMBERSHIP.c.person_id == sa.bindparam("person_id"), ~_IS_SUPERSEDED)
     .order_by(
-        IS_CURRENT.desc(), MEMBERSHIP.c.removed.desc(), MEMBERSHIP.c.until.desc(), MEMBERSHIP.c.id.desc()
+        IS_CURRENT.desc(), MEMBERSHIP.c.removed.desc(), MEMBERSHIP.c.ended_at.desc(), MEMBERSHIP.c.id.desc()
     )
     .limit(1)
 )
@@ -210,9 +212,9 @@ def _find_member(session: Session, query: sa.Executable, params: dict[str, int])
     return Member(*row) if row else None
 
 
-def find_member(session: Session, seat_id: int) -> Member | None:
+def find_member(session: Session, membership_id: int) -> Member | None:
     """Return the membership with this id, even if it has ended."""
-    return _find_member(session, _BY_ID, {"membership_id": seat_id})
+    return _find_member(session, _BY_ID, {"membership_id": membership_id})
 
 
 def find_by_number(session: Session, group_id: int, number: int) -> Member | None:
@@ -245,38 +247,40 @@ def list_current(session: Session, group_id: int) -> list[Member]:
     return _list_members(session, _CURRENT, group_id=group_id)
 
 
-def with_role(session: Session, group_id: int, role: str) -> list[Member]:
+def list_with_role(session: Session, group_id: int, role: str) -> list[Member]:
     """List the current members who have a role in their own right."""
     query = _MEMBERS.where(
-        MEMBERSHIP.c.group_id == group_id, is_sitting(MEMBERSHIP), MEMBERSHIP.c.role == role
+        MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP), MEMBERSHIP.c.role == role
     )
     return _list_members(session, query.order_by(*_LIST_ORDER))
 
 
-def with_mark(session: Session, group_id: int, mark: str) -> list[Member]:
+def list_with_platform_role(session: Session, group_id: int, platform_role_id: str) -> list[Member]:
     """List the current members who have a platform role or user group on any account."""
     # The column holds a JSON list. LIKE would ignore case on SQLite.
     roles = sa.type_coerce(ACCOUNT.c.roles, sa.Text)
-    has_role = HAS_ACCOUNT.where(sa.func.replace(roles, json.dumps(mark, ensure_ascii=False), "") != roles)
-    query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, is_sitting(MEMBERSHIP), has_role)
+    has_role = HAS_ACCOUNT.where(
+        sa.func.replace(roles, json.dumps(platform_role_id, ensure_ascii=False), "") != roles
+    )
+    query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP), has_role)
     return _list_members(session, query.order_by(*_LIST_ORDER))
 
 
-def speaking_for(session: Session, group_id: int, stakeholder_id: int) -> list[Member]:
+def list_in_stakeholder_group(session: Session, group_id: int, stakeholder_id: int) -> list[Member]:
     """List the active members of a stakeholder group."""
     query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.stakeholder_id == stakeholder_id)
-    return _list_members(session, query.where(BY_PERSON, IS_ACTIVE).order_by(*_LIST_ORDER))
+    return _list_members(session, query.where(USE_CURRENT_INDEX, IS_ACTIVE).order_by(*_LIST_ORDER))
 
 
-def names(session: Session, group_id: int) -> list[tuple[int, str]]:
+def list_normalized_names(session: Session, group_id: int) -> list[tuple[int, str]]:
     """List the person id and normalised name of each current member. This is much faster than `list_current`."""
-    query = select(MembershipRow.person_id, MembershipRow.folded).where(
-        MembershipRow.group_id == group_id, is_sitting(MEMBERSHIP)
+    query = select(MembershipRow.person_id, MembershipRow.normalized_name).where(
+        MembershipRow.group_id == group_id, is_current_membership(MEMBERSHIP)
     )
     return [(person_id, name) for person_id, name in session.exec(query).all()]
 
 
-_FACILITATORS = _IN_GROUP.where(BY_PERSON, IS_FACILITATOR, HAS_COME).order_by(*_LIST_ORDER)
+_FACILITATORS = _IN_GROUP.where(USE_CURRENT_INDEX, IS_FACILITATOR, HAS_JOINED).order_by(*_LIST_ORDER)
 
 
 def list_facilitators(session: Session, group_id: int) -> list[Member]:
@@ -285,7 +289,7 @@ def list_facilitators(session: Session, group_id: int) -> list[Member]:
 
 
 # Ordered by the bare id, SQLite would choose an index that includes former members.
-_COORDINATORS = _IN_GROUP.where(BY_PERSON, IS_COORDINATOR, HAS_COME).order_by(MEMBERSHIP.c.id + 0)
+_COORDINATORS = _IN_GROUP.where(USE_CURRENT_INDEX, IS_COORDINATOR, HAS_JOINED).order_by(MEMBERSHIP.c.id + 0)
 
 
 def list_coordinators(session: Session, group_id: int) -> list[Member]:
@@ -293,24 +297,26 @@ def list_coordinators(session: Session, group_id: int) -> list[Member]:
     return _list_members(session, _COORDINATORS, group_id=group_id)
 
 
-def is_last_coordinator(session: Session, seat: Member) -> bool:
+def is_last_coordinator(session: Session, member: Member) -> bool:
     """Return whether a member is the only coordinator of their group."""
-    return [coordinator.id for coordinator in list_coordinators(session, seat.group_id)] == [seat.id]
+    return [coordinator.id for coordinator in list_coordinators(session, member.group_id)] == [member.id]
 
 
-def in_role(session: Session, group_id: int, least: Role) -> list[str]:
+def list_officer_names(session: Session, group_id: int, min_role: Role) -> list[str]:
     """List the names of the facilitators and coordinators whose role is `min_role` or higher."""
     return [
-        member.name for member in list_facilitators(session, group_id) if member.acts_as.rank >= least.rank
+        member.name
+        for member in list_facilitators(session, group_id)
+        if member.effective_role.rank >= min_role.rank
     ]
 
 
-_WITH_TERM = _IN_GROUP.where(is_sitting(MEMBERSHIP), MEMBERSHIP.c.term_until.is_not(None)).order_by(
-    MEMBERSHIP.c.term_until, MEMBERSHIP.c.folded
-)
+_WITH_TERM = _IN_GROUP.where(
+    is_current_membership(MEMBERSHIP), MEMBERSHIP.c.term_ends_at.is_not(None)
+).order_by(MEMBERSHIP.c.term_ends_at, MEMBERSHIP.c.normalized_name)
 
 
-def with_term(session: Session, group_id: int) -> list[Member]:
+def list_with_term(session: Session, group_id: int) -> list[Member]:
     """List the current members whose term has an end, the earliest first."""
     return _list_members(session, _WITH_TERM, group_id=group_id)
 
@@ -320,7 +326,7 @@ def count_members(session: Session, group_id: int) -> int:
     return session.exec(select(func.count()).where(MembershipRow.group_id == group_id, IS_ACTIVE)).one()
 
 
-def invited(session: Session, group_id: int) -> list[Member]:
+def list_invited(session: Session, group_id: int) -> list[Member]:
     """List the people who have not accepted their email invitation, including those who declined."""
     query = _MEMBERS.where(
         MEMBERSHIP.c.group_id == group_id,
@@ -330,22 +336,22 @@ def invited(session: Session, group_id: int) -> list[Member]:
     return _list_members(session, query.order_by(MEMBERSHIP.c.id))
 
 
-def has_accepted(session: Session, group_id: int) -> bool:
+def has_accepted_invitation(session: Session, group_id: int) -> bool:
     """Return whether any current member joined by accepting an invitation."""
     query = select(MembershipRow.id).where(
-        MembershipRow.group_id == group_id, MembershipRow.arrival == JoinMethod.INVITED
+        MembershipRow.group_id == group_id, MembershipRow.join_method == JoinMethod.INVITED
     )
-    return session.exec(query.where(IS_CURRENT, HAS_COME).limit(1)).first() is not None
+    return session.exec(query.where(IS_CURRENT, HAS_JOINED).limit(1)).first() is not None
 
 
 _IS_CONFUSABLE = (
     MEMBERSHIP.c.group_id == sa.bindparam("group_id"),
-    MEMBERSHIP.c.likeness == sa.bindparam("name_skeleton"),
+    MEMBERSHIP.c.name_skeleton == sa.bindparam("name_skeleton"),
 )
-_EXPECTED_NAMESAKES = select(MembershipRow.number).where(*_IS_CONFUSABLE, IS_CURRENT, ~HAS_COME)
+_EXPECTED_NAMESAKES = select(MembershipRow.number).where(*_IS_CONFUSABLE, IS_CURRENT, ~HAS_JOINED)
 
 
-def namesake(session: Session, group_id: int, name: str) -> int:
+def get_namesake_number(session: Session, group_id: int, name: str) -> int:
     """Return the number of the expected participant with a confusable name, or 0 unless there is exactly one."""
     numbers = session.exec(
         _EXPECTED_NAMESAKES, params={"group_id": group_id, "name_skeleton": confusable_skeleton(name)}
@@ -353,16 +359,16 @@ def namesake(session: Session, group_id: int, name: str) -> int:
     return numbers[0] if len(numbers) == 1 else 0
 
 
-def list_by_name(session: Session, group_id: int, folded_name: str) -> list[Member]:
+def list_by_name(session: Session, group_id: int, normalized_name: str) -> list[Member]:
     """List the current and former memberships under a name, the latest first."""
-    query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.folded == folded_name)
+    query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.normalized_name == normalized_name)
     return _list_members(session, query.order_by(MEMBERSHIP.c.id.desc()))
 
 
-def waiting(session: Session, group_id: int) -> list[Member]:
+def list_awaiting_review(session: Session, group_id: int) -> list[Member]:
     """List the members who need approval, have a namesake, or have requested another role or stakeholder group."""
     query = _MEMBERS.where(
-        MEMBERSHIP.c.group_id == group_id, _needs_decision(MEMBERSHIP), IS_CURRENT, HAS_COME
+        MEMBERSHIP.c.group_id == group_id, _needs_decision(MEMBERSHIP), IS_CURRENT, HAS_JOINED
     )
     return _list_members(session, query.order_by(MEMBERSHIP.c.id))
 
@@ -375,39 +381,45 @@ def was_removed(session: Session, group_id: int, number: int) -> bool:
     return session.exec(query.limit(1)).first() is not None
 
 
-def by_role(session: Session, group_id: int, mark: str) -> list[Member]:
+def list_dependent_on_role(session: Session, group_id: int, platform_role_id: str) -> list[Member]:
     """List the current memberships that depend on a platform role or user group."""
-    query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, IS_CURRENT, MEMBERSHIP.c.held_by == mark)
-    return _list_members(session, query.order_by(MEMBERSHIP.c.id))
-
-
-def removed_since(session: Session, group_id: int, since: datetime) -> list[Member]:
-    """List the memberships that coordinators ended after a given time."""
     query = _MEMBERS.where(
-        MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.removed, MEMBERSHIP.c.until > since
+        MEMBERSHIP.c.group_id == group_id, IS_CURRENT, MEMBERSHIP.c.platform_role_id == platform_role_id
     )
     return _list_members(session, query.order_by(MEMBERSHIP.c.id))
 
 
-def joined_since(session: Session, group_id: int, since: datetime) -> int:
+def list_removed_since(session: Session, group_id: int, since: datetime) -> list[Member]:
+    """List the memberships that coordinators ended after a given time."""
+    query = _MEMBERS.where(
+        MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.removed, MEMBERSHIP.c.ended_at > since
+    )
+    return _list_members(session, query.order_by(MEMBERSHIP.c.id))
+
+
+def count_joined_since(session: Session, group_id: int, since: datetime) -> int:
     """Count the participants who joined without approval after a given time, even if they have left."""
     query = select(func.count(sa.distinct(MEMBERSHIP.c.number))).where(MEMBERSHIP.c.group_id == group_id)
-    return session.exec(query.where(is_new(since), ~MEMBERSHIP.c.pending)).one()
+    return session.exec(query.where(is_new_member(since), ~MEMBERSHIP.c.pending)).one()
 
 
 _HAS_NEWS = (
-    IS_CURRENT & ((MEMBERSHIP.c.added_by != 0) | MEMBERSHIP.c.answered_at.is_not(None))
+    IS_CURRENT & ((MEMBERSHIP.c.added_by != 0) | MEMBERSHIP.c.reviewed_at.is_not(None))
 ) | MEMBERSHIP.c.removed
-TOLD = sa.select(MEMBERSHIP.c.id).where(MEMBERSHIP.c.person_id == sa.bindparam("person"), _HAS_NEWS)
+CHANGED_INBOX_QUERY = sa.select(MEMBERSHIP.c.id).where(
+    MEMBERSHIP.c.person_id == sa.bindparam("person"), _HAS_NEWS
+)
 """The inbox query for the person's memberships that others have changed."""
 _OTHER = MEMBERSHIP.alias("other")
-PENDING = in_own_groups(_OTHER, IS_COORDINATOR, _needs_decision(_OTHER), is_sitting(_OTHER))
+REVIEW_INBOX_QUERY = select_in_own_groups(
+    _OTHER, IS_COORDINATOR, _needs_decision(_OTHER), is_current_membership(_OTHER)
+)
 """The inbox query for memberships that need a decision from the person as a coordinator."""
 
 
 _IS_RECENT = (
-    (MEMBERSHIP.c.until > sa.bindparam("since"))
-    | (MEMBERSHIP.c.answered_at > sa.bindparam("since"))
+    (MEMBERSHIP.c.ended_at > sa.bindparam("since"))
+    | (MEMBERSHIP.c.reviewed_at > sa.bindparam("since"))
     | (IS_CURRENT & (MEMBERSHIP.c.added_by != 0))
 )
 _CHANGED_BY_OTHERS = _MEMBERS.where(
@@ -415,17 +427,17 @@ _CHANGED_BY_OTHERS = _MEMBERS.where(
 ).order_by(MEMBERSHIP.c.id)
 
 
-def changed_by_others(session: Session, person_id: int, since: datetime) -> list[Member]:
+def list_changed_by_others(session: Session, person_id: int, since: datetime) -> list[Member]:
     """List a person's memberships that others added and are still unused, or ended or changed after a given time."""
     return _list_members(session, _CHANGED_BY_OTHERS, person_id=person_id, since=since)
 
 
 # New memberships
 
-_ROLE_NAMES = frozenset((*ROLE_WORDS, *(role.value for role in Role)))
+_ROLE_NAMES = frozenset((*ROLE_ALIASES, *(role.value for role in Role)))
 
 
-def next_number(session: Session, group_id: int) -> int:
+def get_next_number(session: Session, group_id: int) -> int:
     """Return the number for a group's next new participant."""
     highest = session.exec(
         select(func.max(MembershipRow.number)).where(MembershipRow.group_id == group_id)
@@ -440,13 +452,13 @@ _OTHER_NAMESAKE = (
 )
 
 
-def own_name(session: Session, group_id: int, person_id: int, number: int, name: str) -> str:
+def make_display_name(session: Session, group_id: int, person_id: int, number: int, name: str) -> str:
     """Return the name to show for a member.
 
     Their number is appended if the name is confusable with another member's, or claims a role: "Ana (coordinator)".
     """
     has_role = not _ROLE_NAMES.isdisjoint(
-        normalize_name(re.sub(r"\W", " ", " ".join(in_brackets(name)))).split()
+        normalize_name(re.sub(r"\W", " ", " ".join(list_bracketed_parts(name)))).split()
     )
     params = {"group_id": group_id, "name_skeleton": confusable_skeleton(name), "person_id": person_id}
     other = session.exec(_OTHER_NAMESAKE, params=params).first()
@@ -456,15 +468,15 @@ def own_name(session: Session, group_id: int, person_id: int, number: int, name:
 def _make_row(
     session: Session, group_id: int, person_id: int, number: int, name: str, now: datetime
 ) -> MembershipRow:
-    display_name = own_name(session, group_id, person_id, number, name)
+    display_name = make_display_name(session, group_id, person_id, number, name)
     return MembershipRow(
         group_id=group_id,
         person_id=person_id,
         number=number,
         name=display_name,
-        folded=normalize_name(display_name),
-        likeness=confusable_skeleton(name),
-        since=now,
+        normalized_name=normalize_name(display_name),
+        name_skeleton=confusable_skeleton(name),
+        joined_at=now,
         held_since=now,
     )
 
@@ -476,32 +488,32 @@ def add_membership(
     number: int,
     name: str,
     role: Role,
-    at: datetime,
+    now: datetime,
     *,
-    arrival: JoinMethod = JoinMethod.ADDED,
+    join_method: JoinMethod = JoinMethod.ADDED,
     invitation: InvitationStatus = InvitationStatus.NONE,
     pending: bool = False,
     added_by: int = 0,
-    held_by: str = "",
-    namesake: int = 0,
+    platform_role_id: str = "",
+    namesake_number: int = 0,
     stakeholder_id: int | None = None,
-    moved_at: datetime | None = None,
+    stakeholder_changed_at: datetime | None = None,
     region: str = "",
     affiliation: str = "",
 ) -> int:
     """Add a membership that begins now, and return its id. Only `storage.members.offices` gives an office."""
-    row = _make_row(session, group_id, person_id, number, name, at)
-    row.role, row.arrival, row.invitation, row.pending = role, arrival, invitation, pending
-    row.added_by, row.held_by, row.namesake = added_by, held_by, namesake
-    row.stakeholder_id, row.moved_at = stakeholder_id, moved_at
+    row = _make_row(session, group_id, person_id, number, name, now)
+    row.role, row.join_method, row.invitation, row.pending = role, join_method, invitation, pending
+    row.added_by, row.platform_role_id, row.namesake_number = added_by, platform_role_id, namesake_number
+    row.stakeholder_id, row.stakeholder_changed_at = stakeholder_id, stakeholder_changed_at
     row.region, row.affiliation = region, affiliation
     return session.save(row).id
 
 
-def add_guest(session: Session, group_id: int, person_id: int, name: str, at: datetime) -> int:
+def add_guest(session: Session, group_id: int, person_id: int, name: str, now: datetime) -> int:
     """Give an outside commenter a name and a participant number, but no permissions, and return the number."""
-    row = _make_row(session, group_id, person_id, next_number(session, group_id), name, at)
-    row.role, row.arrival, row.votes, row.until = Role.OBSERVER, JoinMethod.GUEST, False, at
+    row = _make_row(session, group_id, person_id, get_next_number(session, group_id), name, now)
+    row.role, row.join_method, row.can_vote, row.ended_at = Role.OBSERVER, JoinMethod.GUEST, False, now
     session.add(row)
     return row.number
 
@@ -509,90 +521,100 @@ def add_guest(session: Session, group_id: int, person_id: int, name: str, at: da
 # Changes
 
 
-def get_row(session: Session, seat_id: int) -> MembershipRow:
+def get_membership_row(session: Session, membership_id: int) -> MembershipRow:
     """Return a membership's row, freshly read, to assign its attributes. A `Member` keeps the old values.
 
     Use `edit_voter` to change the stakeholder group, affiliation or approval, and `storage.members.offices` for
     an office.
     """
-    return session.get_one(MembershipRow, seat_id, populate_existing=True)
+    return session.get_one(MembershipRow, membership_id, populate_existing=True)
 
 
-def edit_voter(session: Session, seat_id: int, now: datetime) -> MembershipRow:
+def edit_voter(session: Session, membership_id: int, now: datetime) -> MembershipRow:
     """Save whether and for whom a member votes in the voter history, and return the row to change that."""
-    voter_history.save_state(session, seat_id, now)
-    return get_row(session, seat_id)
+    voter_history.save_state(session, membership_id, now)
+    return get_membership_row(session, membership_id)
 
 
 def _update_group(group_id: int) -> sa.Update:
     return sa.update(MembershipRow).where(col(MembershipRow.group_id) == group_id)
 
 
-def note_namesakes(session: Session, group_id: int, name: str, number: int, at: datetime) -> None:
+def flag_namesakes(session: Session, group_id: int, name: str, number: int, now: datetime) -> None:
     """Flag the pending and new members whose name is confusable with that of a newly listed participant."""
-    is_alike = MEMBERSHIP.c.likeness == confusable_skeleton(name), MEMBERSHIP.c.number != number, IS_CURRENT
-    is_unverified = MEMBERSHIP.c.pending | is_new(at - NEW_MEMBER_PERIOD)
+    is_alike = (
+        MEMBERSHIP.c.name_skeleton == confusable_skeleton(name),
+        MEMBERSHIP.c.number != number,
+        IS_CURRENT,
+    )
+    is_unverified = MEMBERSHIP.c.pending | is_new_member(now - NEW_MEMBER_PERIOD)
     session.exec(_update_group(group_id).where(*is_alike, is_unverified).values(namesake_number=number))
 
 
-def give_other_role(session: Session, group_id: int, old: str, new: str) -> None:
+def replace_platform_role(session: Session, group_id: int, old: str, new: str) -> None:
     """Make the memberships that depend on one platform role depend on another."""
     session.exec(
-        _update_group(group_id).where(col(MembershipRow.held_by) == old).values(platform_role_id=new)
+        _update_group(group_id).where(col(MembershipRow.platform_role_id) == old).values(platform_role_id=new)
     )
 
 
-def rename(session: Session, account: AccountRef, person_id: int, was: str, name: str) -> None:
+def rename_person(session: Session, account: AccountRef, person_id: int, old_name: str, name: str) -> None:
     """Rename a person, and their memberships that use the old name `old_name`. A linked account renames nothing."""
-    if linking.link_of(session, account) is not None:
+    if linking.find_link(session, account) is not None:
         return
-    people.rename(session, person_id, was, name)
+    people.update_name(session, person_id, old_name, name)
     for row in session.exec(select(MembershipRow).where(MembershipRow.person_id == person_id)).all():
-        if row.name in (was, f"{was} {row.number}"):
+        if row.name in (old_name, f"{old_name} {row.number}"):
             set_name(session, row.id, row.group_id, person_id, row.number, name)
 
 
-def set_name(session: Session, seat_id: int, group_id: int, person_id: int, number: int, name: str) -> None:
+def set_name(
+    session: Session, membership_id: int, group_id: int, person_id: int, number: int, name: str
+) -> None:
     """Change the name of one membership."""
-    display_name = own_name(session, group_id, person_id, number, name)
-    row = get_row(session, seat_id)
-    row.name, row.folded, row.likeness = display_name, normalize_name(display_name), confusable_skeleton(name)
+    display_name = make_display_name(session, group_id, person_id, number, name)
+    row = get_membership_row(session, membership_id)
+    row.name, row.normalized_name, row.name_skeleton = (
+        display_name,
+        normalize_name(display_name),
+        confusable_skeleton(name),
+    )
 
 
-def let_in(session: Session, seat: Member, arrival: JoinMethod, at: datetime) -> None:
+def approve_member(session: Session, member: Member, join_method: JoinMethod, now: datetime) -> None:
     """Approve a pending member. Their name is checked again, because others may have joined meanwhile."""
-    name = seat.name.removesuffix(f" {seat.number}")
-    display_name = own_name(session, seat.group_id, seat.person_id, seat.number, name)
-    row = edit_voter(session, seat.id, at)
-    row.pending, row.namesake = False, 0
-    row.arrival, row.since, row.answered_at = arrival, at, at
-    row.name, row.folded = display_name, normalize_name(display_name)
-    take_back(session, seat.group_id, seat.number)
+    name = member.name.removesuffix(f" {member.number}")
+    display_name = make_display_name(session, member.group_id, member.person_id, member.number, name)
+    row = edit_voter(session, member.id, now)
+    row.pending, row.namesake_number = False, 0
+    row.join_method, row.joined_at, row.reviewed_at = join_method, now, now
+    row.name, row.normalized_name = display_name, normalize_name(display_name)
+    clear_removals(session, member.group_id, member.number)
 
 
-def end_membership(session: Session, seat_id: int, at: datetime, *, removed: bool = False) -> None:
+def end_membership(session: Session, membership_id: int, now: datetime, *, removed: bool = False) -> None:
     """End a membership. `removed` means that the member did not choose to leave."""
-    row = get_row(session, seat_id)
-    row.until, row.removed = at, removed
+    row = get_membership_row(session, membership_id)
+    row.ended_at, row.removed = now, removed
 
 
-def give_back(session: Session, seat_id: int) -> None:
+def restore_membership(session: Session, membership_id: int) -> None:
     """Undo the end of a membership."""
-    row = get_row(session, seat_id)
-    row.until, row.removed = None, False
+    row = get_membership_row(session, membership_id)
+    row.ended_at, row.removed = None, False
 
 
-def take_back(session: Session, group_id: int, number: int) -> None:
+def clear_removals(session: Session, group_id: int, number: int) -> None:
     """Clear a readmitted participant's removals, which also restores their vote in open polls."""
     removals = _update_group(group_id).where(col(MembershipRow.number) == number, col(MembershipRow.removed))
     session.exec(removals.values(removed=False))
 
 
-def reassign(session: Session, seat: Member, person_id: int, now: datetime) -> None:
+def reassign_participant(session: Session, member: Member, person_id: int, now: datetime) -> None:
     """Give a participant to another person, with earlier memberships: these would let the previous person return."""
-    memberships = _update_group(seat.group_id).where(col(MembershipRow.number) == seat.number)
+    memberships = _update_group(member.group_id).where(col(MembershipRow.number) == member.number)
     session.exec(memberships.values(person_id=person_id, held_since=now))
-    _delete_placeholder(session, seat.person_id)
+    _delete_placeholder(session, member.person_id)
 
 
 def _delete_placeholder(session: Session, person_id: int) -> None:
@@ -602,13 +624,13 @@ def _delete_placeholder(session: Session, person_id: int) -> None:
     session.exec(sa.delete(PersonRow).where(col(PersonRow.id) == person_id, ~has_membership, ~has_account))
 
 
-def come(session: Session, seat: Member, at: datetime) -> None:
+def mark_joined(session: Session, member: Member, now: datetime) -> None:
     """Record that an expected member has taken up their membership, and clear the flags of their namesakes."""
-    row = get_row(session, seat.id)
-    row.answered_at, row.invitation = at, InvitationStatus.NONE
+    row = get_membership_row(session, member.id)
+    row.reviewed_at, row.invitation = now, InvitationStatus.NONE
     session.exec(
-        _update_group(seat.group_id)
-        .where(col(MembershipRow.namesake) == seat.number)
+        _update_group(member.group_id)
+        .where(col(MembershipRow.namesake_number) == member.number)
         .values(namesake_number=0)
     )
 
@@ -616,42 +638,54 @@ def come(session: Session, seat: Member, at: datetime) -> None:
 # Absences
 
 
-def away(session: Session, seat_id: int, at: datetime) -> list[tuple[datetime, datetime]]:
+def list_absences(session: Session, membership_id: int, now: datetime) -> list[tuple[datetime, datetime]]:
     """List the start and end of a member's absences that are not over at a given time, in order."""
-    query = select(AbsenceRow).where(AbsenceRow.seat_id == seat_id, AbsenceRow.until > at)
-    return [(row.since, row.until) for row in session.exec(query.order_by(col(AbsenceRow.since))).all()]
+    query = select(Absence).where(Absence.membership_id == membership_id, Absence.ends_at > now)
+    return [
+        (row.starts_at, row.ends_at) for row in session.exec(query.order_by(col(Absence.starts_at))).all()
+    ]
 
 
 def _is_away(now: datetime | sa.BindParameter[datetime]) -> sa.ColumnElement[bool]:
-    return (ABSENCE.c.seat_id == MEMBERSHIP.c.id) & (ABSENCE.c.since <= now) & (ABSENCE.c.until > now)
+    return (
+        (ABSENCE.c.membership_id == MEMBERSHIP.c.id)
+        & (ABSENCE.c.starts_at <= now)
+        & (ABSENCE.c.ends_at > now)
+    )
 
 
-def away_now(session: Session, group_id: int, at: datetime) -> dict[int, datetime]:
+def get_current_absences(session: Session, group_id: int, now: datetime) -> dict[int, datetime]:
     """Return the end of each absence in a group that is in progress at a given time, by membership id."""
-    query = sa.select(ABSENCE.c.seat_id, ABSENCE.c.until).join(MEMBERSHIP, _is_away(at))
-    rows = session.exec(query.where(MEMBERSHIP.c.group_id == group_id, BY_PERSON, IS_CURRENT)).all()
+    query = sa.select(ABSENCE.c.membership_id, ABSENCE.c.ends_at).join(MEMBERSHIP, _is_away(now))
+    rows = session.exec(query.where(MEMBERSHIP.c.group_id == group_id, USE_CURRENT_INDEX, IS_CURRENT)).all()
     return dict(rows)
 
 
 _ABSENCES = (
-    sa.select(MEMBERSHIP.c.group_id, ABSENCE.c.until)
+    sa.select(MEMBERSHIP.c.group_id, ABSENCE.c.ends_at)
     .outerjoin_from(MEMBERSHIP, ABSENCE, _is_away(sa.bindparam("now")))
     .join(GROUP, GROUP.c.id == MEMBERSHIP.c.group_id)
     .where(
-        MEMBERSHIP.c.person_id == sa.bindparam("person_id"), IS_CURRENT, GROUP.c.stage != GroupStatus.CLOSED
+        MEMBERSHIP.c.person_id == sa.bindparam("person_id"), IS_CURRENT, GROUP.c.status != GroupStatus.CLOSED
     )
 )
 
 
-def absences(session: Session, person_id: int, at: datetime) -> list[tuple[int, datetime | None]]:
+def list_absences_by_group(
+    session: Session, person_id: int, now: datetime
+) -> list[tuple[int, datetime | None]]:
     """List the id of each of a person's open groups, with the end of their absence from it or None."""
-    rows = session.exec(_ABSENCES, params={"person_id": person_id, "now": at}).all()
+    rows = session.exec(_ABSENCES, params={"person_id": person_id, "now": now}).all()
     return [(group_id, until) for group_id, until in rows]
 
 
-def set_away(
-    session: Session, seat_id: int, at: datetime, spans: Iterable[tuple[datetime, datetime]]
+def set_absences(
+    session: Session, membership_id: int, now: datetime, periods: Iterable[tuple[datetime, datetime]]
 ) -> None:
     """Replace a member's absences that are not over at a given time."""
-    session.exec(sa.delete(AbsenceRow).where(col(AbsenceRow.seat_id) == seat_id, col(AbsenceRow.until) > at))
-    session.add_all(AbsenceRow(seat_id=seat_id, since=since, until=until) for since, until in spans)
+    session.exec(
+        sa.delete(Absence).where(col(Absence.membership_id) == membership_id, col(Absence.ends_at) > now)
+    )
+    session.add_all(
+        Absence(membership_id=membership_id, starts_at=since, ends_at=until) for since, until in periods
+    )

@@ -13,8 +13,8 @@ from typing import Final, Protocol
 from bot.blocks import Button, make_button
 from bot.errors import CommandError, permission_denied
 from bot.i18n import Code, LazyText, Text
-from bot.models.members import Group, GroupStatus, Person, Role, higher
-from bot.rendering.role_labels import format_role, term_day
+from bot.models.members import Group, GroupStatus, Person, Role, get_effective_role
+from bot.rendering.role_labels import format_role, format_term_end
 from storage import audit, elections
 from storage.account import delegations, erased_accounts, linking
 from storage.db.session import Session
@@ -37,7 +37,7 @@ DISQUALIFICATION_PERIOD: Final = timedelta(days=365)
 """The shortest time for which a person who was voted out cannot be appointed again."""
 
 
-class Authority(Enum):
+class ChangeAuthority(Enum):
     """What entitles a change other than a vote, whose authority is the poll itself."""
 
     CALLER = auto()
@@ -47,7 +47,7 @@ class Authority(Enum):
     TERM_END = auto()
 
 
-class Caller(audit.CallLike, Protocol):
+class OfficeContext(audit.AuditContext, Protocol):
     """The part of a `CommandContext` that this module uses."""
 
     @property
@@ -55,117 +55,133 @@ class Caller(audit.CallLike, Protocol):
         """The group in which the command runs."""
 
     @property
-    def person(self) -> Person:
+    def person_id(self) -> Person:
         """The caller."""
 
 
 # States
 
 
-def get_office(seat: Member) -> Role:
+def get_office(member: Member) -> Role:
     """Return a member's role, or the higher one that a platform role gives them."""
-    return higher(seat.role, Role(seat.mapped_role) if seat.mapped_role else None)
+    return get_effective_role(member.role, Role(member.mapped_role) if member.mapped_role else None)
 
 
-def is_office(position: Office) -> bool:
+def is_office(office: Office) -> bool:
     """Return whether a position is an office: facilitator, coordinator, or a seat with a term."""
-    return position.role.rank > Role.MEMBER.rank or position.until is not None
+    return office.role.rank > Role.MEMBER.rank or office.ends_at is not None
 
 
-def holds_office(seat: Member) -> bool:
+def holds_office(member: Member) -> bool:
     """Return whether a member holds an office in their own right, and not by a platform role."""
-    return is_office(Office.of(seat)) or seat.mandate_poll_id is not None
+    return is_office(Office.from_member(member)) or member.mandate_poll_id is not None
 
 
-def has_mandate(seat: Member, now: datetime) -> bool:
+def has_mandate(member: Member, now: datetime) -> bool:
     """Return whether a vote gave a member their office and its term still runs.
 
     A coordinator's mandate continues until the members choose a successor.
     """
-    is_running = seat.term_until is None or now <= seat.term_until or seat.role is Role.COORDINATOR
-    return seat.mandate_poll_id is not None and is_running
+    is_running = member.term_ends_at is None or now <= member.term_ends_at or member.role is Role.COORDINATOR
+    return member.mandate_poll_id is not None and is_running
 
 
 def has_elected_coordinator(session: Session, group_id: int) -> bool:
     """Return whether any coordinator of a group holds a mandate."""
     return any(
-        member.mandate_poll_id for member in memberships.with_role(session, group_id, Role.COORDINATOR.value)
+        member.mandate_poll_id
+        for member in memberships.list_with_role(session, group_id, Role.COORDINATOR.value)
     )
 
 
-def is_protected(ctx: Caller, seat: Member) -> bool:
+def is_protected(ctx: OfficeContext, member: Member) -> bool:
     """Return whether the caller needs a vote of the members to take away this member's office.
 
     That holds for everybody who was elected, and for all coordinators once the group's first poll has closed. An
     invitation that has not been accepted can still be corrected.
     """
-    if seat.until or seat.person_id == ctx.person.id:
+    if member.ended_at or member.person_id == ctx.person_id.id:
         return False
-    is_established = ctx.group.stage is not GroupStatus.FORMING and not seat.expected
-    return has_mandate(seat, ctx.now) or (is_established and get_office(seat) is Role.COORDINATOR)
+    is_established = ctx.group.status is not GroupStatus.FORMING and not member.is_expected
+    return has_mandate(member, ctx.now) or (is_established and get_office(member) is Role.COORDINATOR)
 
 
-def is_disqualified(ctx: Caller, person_id: int, role: Role) -> bool:
+def is_disqualified(ctx: OfficeContext, person_id: int, role: Role) -> bool:
     """Return whether only a vote can give a person this role, because of an earlier vote."""
     own = disqualifications.find_end(ctx.tx, ctx.group.id, person_id, role, ctx.now)
     return bool(own or _find_end_after_erasure(ctx, person_id, role))
 
 
-def _find_end_after_erasure(ctx: Caller, person_id: int, role: Role) -> datetime | None:
+def _find_end_after_erasure(ctx: OfficeContext, person_id: int, role: Role) -> datetime | None:
     """Nothing says who an erased member was, so their disqualification applies to every account that was erased."""
     end = disqualifications.find_end_for_erased(ctx.tx, ctx.group.id, role, ctx.now)
-    return end if end and erased_accounts.among(ctx.tx, linking.list_accounts(ctx.tx, person_id)) else None
+    return (
+        end
+        if end and erased_accounts.filter_erased(ctx.tx, linking.list_accounts(ctx.tx, person_id))
+        else None
+    )
 
 
-def is_extension(seat: Member, wanted: Office) -> bool:
+def is_extension(member: Member, new_office: Office) -> bool:
     """Return whether a member would keep their role for longer."""
-    if wanted.role is not seat.role or seat.term_until is None:
+    if new_office.role is not member.role or member.term_ends_at is None:
         return False
-    return wanted.until is None or wanted.until > seat.term_until
+    return new_office.ends_at is None or new_office.ends_at > member.term_ends_at
 
 
-def _is_reduction(seat: Member, wanted: Office) -> bool:
-    is_shorter = wanted.until is not None and (seat.term_until is None or wanted.until < seat.term_until)
-    loses_office = seat.role is Role.COORDINATOR and (wanted.role is not seat.role or is_shorter)
-    return loses_office or (seat.votes and not wanted.votes)
+def _is_reduction(member: Member, new_office: Office) -> bool:
+    is_shorter = new_office.ends_at is not None and (
+        member.term_ends_at is None or new_office.ends_at < member.term_ends_at
+    )
+    loses_office = member.role is Role.COORDINATOR and (new_office.role is not member.role or is_shorter)
+    return loses_office or (member.can_vote and not new_office.can_vote)
 
 
 # Rules
 
 
-def require_can_change(
-    ctx: Caller, seat: Member, wanted: Office, authority: Authority = Authority.CALLER
+def require_can_change_office(
+    ctx: OfficeContext,
+    member: Member,
+    new_office: Office,
+    authority: ChangeAuthority = ChangeAuthority.CALLER,
 ) -> None:
     """Check that a member's role, vote or term can change without a vote.
 
     Raises:
         CommandError: Only a vote can make the change, or a pending vote has frozen the office.
     """
-    is_own = seat.person_id == ctx.person.id
-    if authority is Authority.ADMINISTRATOR:
+    is_own = member.person_id == ctx.person_id.id
+    if authority is ChangeAuthority.ADMINISTRATOR:
         _require_no_coordinator(ctx)
-        _require_no_mandate(ctx, seat)
-        _require_qualified(ctx, seat.person_id, wanted.role)
+        _require_no_mandate(ctx, member)
+        _require_qualified(ctx, member.person_id, new_office.role)
         return
-    if is_own and wanted.role.rank < seat.role.rank:
-        if is_office(wanted):
-            _require_qualified(ctx, seat.person_id, wanted.role)
+    if is_own and new_office.role.rank < member.role.rank:
+        if is_office(new_office):
+            _require_qualified(ctx, member.person_id, new_office.role)
         return
-    _require_no_mandate(ctx, seat)
-    if is_own and is_extension(seat, wanted):
+    _require_no_mandate(ctx, member)
+    if is_own and is_extension(member, new_office):
         text = Text("Nobody can extend their own term. Ask another coordinator, or hold an election.")
-        raise permission_denied(text, make_button(Text("New election"), "election open", seat.group_id))
-    if _is_reduction(seat, wanted):
-        _require_not_protected(ctx, seat)
-    if not is_own or holds_office(seat) or is_office(wanted):
-        _require_not_frozen(ctx, seat)
-    if authority is Authority.CALLER and not is_own and (wanted.role is Role.OBSERVER or not wanted.votes):
-        _require_no_nominations(ctx, seat)
-    if authority is Authority.CALLER and (wanted.role.rank > seat.role.rank or is_extension(seat, wanted)):
-        require_can_appoint(ctx, wanted.role, seat)
+        raise permission_denied(text, make_button(Text("New election"), "election open", member.group_id))
+    if _is_reduction(member, new_office):
+        _require_not_protected(ctx, member)
+    if not is_own or holds_office(member) or is_office(new_office):
+        _require_not_frozen(ctx, member)
+    if (
+        authority is ChangeAuthority.CALLER
+        and not is_own
+        and (new_office.role is Role.OBSERVER or not new_office.can_vote)
+    ):
+        _require_no_nominations(ctx, member)
+    if authority is ChangeAuthority.CALLER and (
+        new_office.role.rank > member.role.rank or is_extension(member, new_office)
+    ):
+        require_can_appoint(ctx, new_office.role, member)
 
 
-def require_can_appoint(ctx: Caller, role: Role, seat: Member | None = None) -> None:
+def require_can_appoint(ctx: OfficeContext, role: Role, member: Member | None = None) -> None:
     """Check that a role can be given without a vote.
 
     Args:
@@ -176,75 +192,79 @@ def require_can_appoint(ctx: Caller, role: Role, seat: Member | None = None) -> 
     Raises:
         CommandError: The person was voted out of that role, or the members choose the coordinators.
     """
-    if seat is not None:
-        _require_qualified(ctx, seat.person_id, role)
+    if member is not None:
+        _require_qualified(ctx, member.person_id, role)
     if role is not Role.COORDINATOR:
         return
     if vote := _find_vote_on_coordinators(ctx):
         text = Text(
             "Members are deciding who coordinates in {poll}. Nobody can be appointed until that is over.",
-            poll=Code(vote.poll.short),
+            poll=Code(vote.poll.short_id),
         )
-        raise permission_denied(text, make_proposal_button(ctx.group, seat), _make_details_button(vote))
+        raise permission_denied(text, make_proposal_button(ctx.group, member), _make_details_button(vote))
     if has_elected_coordinator(ctx.tx, ctx.group.id):
         text = Text("Members elect the coordinators of this group. Only a vote can add one or renew a term.")
-        raise permission_denied(text, make_proposal_button(ctx.group, seat))
+        raise permission_denied(text, make_proposal_button(ctx.group, member))
 
 
-def require_can_remove(ctx: Caller, seat: Member) -> None:
+def require_can_remove(ctx: OfficeContext, member: Member) -> None:
     """Check that the caller can end somebody else's membership, or let another account act for it.
 
     Raises:
         CommandError: The member was elected, is a coordinator, or takes part in a pending vote about an office.
     """
-    if seat.person_id == ctx.person.id:
+    if member.person_id == ctx.person_id.id:
         return
-    _require_no_mandate(ctx, seat)
-    _require_not_protected(ctx, seat)
-    require_not_involved(ctx, seat)
+    _require_no_mandate(ctx, member)
+    _require_not_protected(ctx, member)
+    require_not_involved(ctx, member)
 
 
-def require_not_involved(ctx: Caller, seat: Member) -> None:
+def require_not_involved(ctx: OfficeContext, member: Member) -> None:
     """Check that a member is no candidate, subject, proposer or voter in a pending vote about an office.
 
     Raises:
         CommandError: They are, or they have been offered a vacant seat.
     """
-    _require_not_frozen(ctx, seat)
-    for vote in office_votes.list_pending(ctx.tx, seat.group_id):
-        if seat.number == vote.poll.opener or voter_rolls.by_number(ctx.tx, vote.poll.id, seat.number):
-            raise _make_frozen_error(seat, vote)
-    _require_no_nominations(ctx, seat)
+    _require_not_frozen(ctx, member)
+    for vote in office_votes.list_pending(ctx.tx, member.group_id):
+        if member.number == vote.poll.proposer or voter_rolls.find_by_number(
+            ctx.tx, vote.poll.id, member.number
+        ):
+            raise _make_frozen_error(member, vote)
+    _require_no_nominations(ctx, member)
 
 
-def _require_no_nominations(ctx: Caller, seat: Member) -> None:
+def _require_no_nominations(ctx: OfficeContext, member: Member) -> None:
     """Protect the voters of an election that has no roll yet. Any of them may still want to stand."""
-    if not seat.votes or seat.role is Role.OBSERVER or seat.pending or seat.expected:
+    if not member.can_vote or member.role is Role.OBSERVER or member.pending or member.is_expected:
         return
-    for vote in office_votes.list_pending(ctx.tx, seat.group_id):
-        is_voter = vote.poll.purpose == elections.CALL and seat.since <= vote.poll.opens_at
-        if is_voter and delegations.list_own_accounts(ctx.tx, seat.person_id):
-            raise _make_frozen_error(seat, vote)
+    for vote in office_votes.list_pending(ctx.tx, member.group_id):
+        is_voter = (
+            vote.poll.purpose == elections.NOMINATION_PURPOSE and member.joined_at <= vote.poll.opens_at
+        )
+        if is_voter and delegations.list_own_accounts(ctx.tx, member.person_id):
+            raise _make_frozen_error(member, vote)
 
 
-def require_not_party(ctx: Caller, seat: Member) -> None:
+def require_not_party(ctx: OfficeContext, member: Member) -> None:
     """Check that no pending vote or offer of a vacant seat is about this member.
 
     Raises:
         CommandError: One is.
     """
-    for vote in office_votes.list_pending(ctx.tx, seat.group_id):
-        if seat.number in vote.parties:
-            raise _make_frozen_error(seat, vote)
-    if elections.has_offer(ctx.tx, seat.group_id, seat.number, ctx.now):
+    for vote in office_votes.list_pending(ctx.tx, member.group_id):
+        if member.number in vote.parties:
+            raise _make_frozen_error(member, vote)
+    if elections.has_offer(ctx.tx, member.group_id, member.number, ctx.now):
         text = Text(
             "{name} has been offered a vacant seat. Wait for their answer, which takes 14 days at most.",
-            name=seat.name,
+            name=member.name,
         )
         raise CommandError(text)
 
 
-def require_no_pending_vote(ctx: Caller) -> None:
+def require_no_pending_vote(ctx: OfficeContext) -> None:
     """Check that the members are not deciding about an office.
 
     Raises:
@@ -253,42 +273,43 @@ def require_no_pending_vote(ctx: Caller) -> None:
     for vote in office_votes.list_pending(ctx.tx, ctx.group.id):
         text = Text(
             "Members are deciding about an office in {poll}. Wait until that is over.",
-            poll=Code(vote.poll.short),
+            poll=Code(vote.poll.short_id),
         )
         raise CommandError(text, buttons=(_make_details_button(vote),))
 
 
-def _require_not_frozen(ctx: Caller, seat: Member) -> None:
-    require_not_party(ctx, seat)
-    if get_office(seat) is Role.COORDINATOR and (vote := _find_vote_on_coordinators(ctx)):
-        raise _make_frozen_error(seat, vote)
+def _require_not_frozen(ctx: OfficeContext, member: Member) -> None:
+    require_not_party(ctx, member)
+    if get_office(member) is Role.COORDINATOR and (vote := _find_vote_on_coordinators(ctx)):
+        raise _make_frozen_error(member, vote)
 
 
-def _require_no_mandate(ctx: Caller, seat: Member) -> None:
-    if not has_mandate(seat, ctx.now):
+def _require_no_mandate(ctx: OfficeContext, member: Member) -> None:
+    if not has_mandate(member, ctx.now):
         return
-    is_own = seat.person_id == ctx.person.id
+    is_own = member.person_id == ctx.person_id.id
     text: LazyText
-    if seat.term_until is None:
-        text = Text("The members elected {name}. Only a vote can change that.", name=seat.name)
+    if member.term_ends_at is None:
+        text = Text("The members elected {name}. Only a vote can change that.", name=member.name)
     elif is_own:
         text = Text(
-            "You were elected until {day}. Only a vote can change that.", day=term_day(seat.term_until)
+            "You were elected until {day}. Only a vote can change that.",
+            day=format_term_end(member.term_ends_at),
         )
     else:
-        day = term_day(seat.term_until)
-        text = Text("{name} was elected until {day}. Only a vote can change that.", name=seat.name, day=day)
-    new_election = make_button(Text("New election"), "election open", seat.group_id)
-    raise permission_denied(text, new_election if is_own else make_recall_button(seat))
+        day = format_term_end(member.term_ends_at)
+        text = Text("{name} was elected until {day}. Only a vote can change that.", name=member.name, day=day)
+    new_election = make_button(Text("New election"), "election open", member.group_id)
+    raise permission_denied(text, new_election if is_own else make_recall_button(member))
 
 
-def _require_not_protected(ctx: Caller, seat: Member) -> None:
-    if is_protected(ctx, seat):
-        text = Text("{name} is a coordinator. Only the members can change that, by a vote.", name=seat.name)
-        raise permission_denied(text, make_recall_button(seat))
+def _require_not_protected(ctx: OfficeContext, member: Member) -> None:
+    if is_protected(ctx, member):
+        text = Text("{name} is a coordinator. Only the members can change that, by a vote.", name=member.name)
+        raise permission_denied(text, make_recall_button(member))
 
 
-def _require_qualified(ctx: Caller, person_id: int, role: Role) -> None:
+def _require_qualified(ctx: OfficeContext, person_id: int, role: Role) -> None:
     own_end = disqualifications.find_end(ctx.tx, ctx.group.id, person_id, role, ctx.now)
     end = own_end or _find_end_after_erasure(ctx, person_id, role)
     if end is None:
@@ -300,7 +321,7 @@ def _require_qualified(ctx: Caller, person_id: int, role: Role) -> None:
             "{name} lost an office by a vote or resigned from an elected one."
             " Until {day}, only a vote can make them {role}.",
             name=member.name,
-            day=term_day(end),
+            day=format_term_end(end),
             role=format_role(role),
         )
     else:
@@ -308,7 +329,7 @@ def _require_qualified(ctx: Caller, person_id: int, role: Role) -> None:
             "A former office holder has erased their data, and Convenor cannot rule out that this is {name}."
             " Until {day}, only a vote can make them {role}.",
             name=member.name,
-            day=term_day(end),
+            day=format_term_end(end),
             role=format_role(role),
         )
     new_election = make_button(Text("New election"), "election open", member.group_id)
@@ -317,7 +338,7 @@ def _require_qualified(ctx: Caller, person_id: int, role: Role) -> None:
     )
 
 
-def _require_no_coordinator(ctx: Caller) -> None:
+def _require_no_coordinator(ctx: OfficeContext) -> None:
     if any(
         get_office(member) is Role.COORDINATOR
         for member in memberships.list_coordinators(ctx.tx, ctx.group.id)
@@ -328,16 +349,16 @@ def _require_no_coordinator(ctx: Caller) -> None:
         raise permission_denied(text, make_proposal_button(ctx.group))
 
 
-def _find_vote_on_coordinators(ctx: Caller) -> OfficeVote | None:
+def _find_vote_on_coordinators(ctx: OfficeContext) -> OfficeVote | None:
     pending = office_votes.list_pending(ctx.tx, ctx.group.id)
     return next((vote for vote in pending if vote.role is Role.COORDINATOR), None)
 
 
-def _make_frozen_error(seat: Member, vote: OfficeVote) -> CommandError:
+def _make_frozen_error(member: Member, vote: OfficeVote) -> CommandError:
     text = Text(
         "{name} takes part in {poll}, where members decide who has a role. Wait until that is over.",
-        name=seat.name,
-        poll=Code(vote.poll.short),
+        name=member.name,
+        poll=Code(vote.poll.short_id),
     )
     return CommandError(text, buttons=(_make_details_button(vote),))
 
@@ -346,14 +367,14 @@ def _make_details_button(vote: OfficeVote) -> Button:
     return make_button(Text("Details"), "poll show", vote.poll.group_id, poll=vote.poll.key)
 
 
-def make_recall_button(seat: Member) -> Button:
+def make_recall_button(member: Member) -> Button:
     """Return the button that opens the form for recalling a member."""
-    return Button(Text("Ask members"), "member replace", (*seat.mark, ("window", "yes")))
+    return Button(Text("Ask members"), "member replace", (*member.button_payload, ("window", "yes")))
 
 
-def make_proposal_button(group: Group, seat: Member | None = None) -> Button:
+def make_proposal_button(group: Group, member: Member | None = None) -> Button:
     """Return the button that opens the form for proposing an additional coordinator."""
-    nominee = {"by": f"#{seat.number}"} if seat is not None and seat.until is None else {}
+    nominee = {"by": f"#{member.number}"} if member is not None and member.ended_at is None else {}
     return make_button(Text("Ask members"), "member replace", group.id, **nominee, window="yes")
 
 
@@ -361,7 +382,10 @@ def make_proposal_button(group: Group, seat: Member | None = None) -> Button:
 
 
 def change_office(
-    ctx: Caller, seat: Member, wanted: Office, authority: Authority | PollBase = Authority.CALLER
+    ctx: OfficeContext,
+    member: Member,
+    new_office: Office,
+    authority: ChangeAuthority | PollBase = ChangeAuthority.CALLER,
 ) -> None:
     """Change a member's role, vote or term.
 
@@ -377,28 +401,30 @@ def change_office(
         CommandError: See `require_can_change_office`.
     """
     if isinstance(authority, PollBase):
-        disqualifications.lift(ctx.tx, seat.group_id, seat.person_id, wanted.role.value)
-        elections.settle_place(ctx.tx, seat.group_id, seat.number)
-        _write(ctx, seat, wanted, authority.id)
+        disqualifications.lift_disqualification(
+            ctx.tx, member.group_id, member.person_id, new_office.role.value
+        )
+        elections.clear_held_seats(ctx.tx, member.group_id, member.number)
+        _save_office(ctx, member, new_office, authority.id)
         return
-    require_can_change(ctx, seat, wanted, authority)
-    _disqualify_resigned(ctx, seat)
-    _write(ctx, seat, wanted, None)
-    if authority is Authority.CALLER:
-        _log(ctx, _classify_change(ctx, seat, wanted), seat, wanted)
+    require_can_change_office(ctx, member, new_office, authority)
+    _disqualify_resigned(ctx, member)
+    _save_office(ctx, member, new_office, None)
+    if authority is ChangeAuthority.CALLER:
+        _log_change(ctx, _classify_change(ctx, member, new_office), member, new_office)
 
 
-def _classify_change(ctx: Caller, seat: Member, wanted: Office) -> str:
-    if holds_office(seat) and wanted.role.rank < seat.role.rank:
-        return RESIGNED if seat.person_id == ctx.person.id else REMOVED
-    if is_extension(seat, wanted):
+def _classify_change(ctx: OfficeContext, member: Member, new_office: Office) -> str:
+    if holds_office(member) and new_office.role.rank < member.role.rank:
+        return RESIGNED if member.person_id == ctx.person_id.id else REMOVED
+    if is_extension(member, new_office):
         return EXTENDED
-    if is_office(wanted) and (wanted.role is not seat.role or not holds_office(seat)):
+    if is_office(new_office) and (new_office.role is not member.role or not holds_office(member)):
         return APPOINTED
-    return CHANGED if is_office(wanted) else "member.role"
+    return CHANGED if is_office(new_office) else "member.role"
 
 
-def vote_out(ctx: Caller, seat: Member, role: Role, until: datetime | None) -> bool:
+def vote_out(ctx: OfficeContext, member: Member, role: Role, until: datetime | None) -> bool:
     """Take an office away by a vote, and return whether the member still held it.
 
     They are disqualified even if they resigned or left before the result.
@@ -409,181 +435,199 @@ def vote_out(ctx: Caller, seat: Member, role: Role, until: datetime | None) -> b
         role: The office.
         until: The end of the term that the vote decided, or None if it has none.
     """
-    disqualify(ctx, seat, role, until)
-    was_mapped = seat.mapped_role == role.value
+    disqualify_member(ctx, member, role, until)
+    was_mapped = member.mapped_role == role.value
     if was_mapped:
-        _write_mapped_role(ctx, seat, None)
-    return end_term(ctx, seat, role) or was_mapped
+        _write_mapped_role(ctx, member, None)
+    return end_term(ctx, member, role) or was_mapped
 
 
-def end_term(ctx: Caller, seat: Member, role: Role) -> bool:
+def end_term(ctx: OfficeContext, member: Member, role: Role) -> bool:
     """End a term because a vote has filled its seat, and return whether the member still held it.
 
     An ended membership loses the office too, or Undo could bring it back.
     """
-    if seat.role is not role or not holds_office(seat):
+    if member.role is not role or not holds_office(member):
         return False
-    elections.settle_place(ctx.tx, seat.group_id, seat.number)
-    _write(ctx, seat, Office.after_term(seat), None)
-    return seat.until is None
+    elections.clear_held_seats(ctx.tx, member.group_id, member.number)
+    _save_office(ctx, member, Office.after_term(member), None)
+    return member.ended_at is None
 
 
-def disqualify(ctx: Caller, seat: Member, role: Role, until: datetime | None) -> None:
+def disqualify_member(ctx: OfficeContext, member: Member, role: Role, until: datetime | None) -> None:
     """Bar the appointment of a person whom the members rejected, until `until` and for a year at least."""
     end = ctx.now + DISQUALIFICATION_PERIOD
-    disqualifications.add(ctx.tx, seat.id, role, max(end, until or end))
+    disqualifications.add_disqualification(ctx.tx, member.id, role, max(end, until or end))
 
 
-def _disqualify_resigned(ctx: Caller, seat: Member) -> None:
+def _disqualify_resigned(ctx: OfficeContext, member: Member) -> None:
     """Stop an elected officer from trading their term for a longer appointment."""
-    if has_mandate(seat, ctx.now) and seat.term_until and seat.role.rank > Role.MEMBER.rank:
-        disqualifications.add(ctx.tx, seat.id, seat.role, seat.term_until)
+    if has_mandate(member, ctx.now) and member.term_ends_at and member.role.rank > Role.MEMBER.rank:
+        disqualifications.add_disqualification(ctx.tx, member.id, member.role, member.term_ends_at)
 
 
-def appoint_founder(session: Session, seat_id: int) -> None:
+def appoint_founder(session: Session, membership_id: int) -> None:
     """Make the first member of a new group its coordinator."""
-    memberships.get_row(session, seat_id).role = Role.COORDINATOR
+    memberships.get_membership_row(session, membership_id).role = Role.COORDINATOR
 
 
-def end_membership(ctx: Caller, seat: Member, entry: int, *, removed: bool = False) -> None:
+def end_membership(ctx: OfficeContext, member: Member, audit_seq: int, *, removed: bool = False) -> None:
     """End a membership, and announce it if an office ends with it. The entry `audit_seq` gives the cause."""
-    _disqualify_resigned(ctx, seat)
-    memberships.end_membership(ctx.tx, seat.id, ctx.now, removed=removed)
-    if holds_office(seat):
-        announce(ctx, entry)
+    _disqualify_resigned(ctx, member)
+    memberships.end_membership(ctx.tx, member.id, ctx.now, removed=removed)
+    if holds_office(member):
+        announce_change(ctx, audit_seq)
 
 
-def restore_membership(ctx: Caller, seat: Member, entry: int) -> None:
+def restore_membership(ctx: OfficeContext, member: Member, audit_seq: int) -> None:
     """Undo the end of a membership. `audit_seq` is the audit entry that says so.
 
     Raises:
         CommandError: Its office could not be given to this person now, or a vote on it has opened meanwhile.
     """
-    assert seat.until is not None, "it has ended"
-    if seat.removed:
-        require_can_appoint(ctx, seat.role, seat)
-    for vote in office_votes.list_pending(ctx.tx, seat.group_id) if holds_office(seat) else ():
-        if vote.role is seat.role and vote.poll.opens_at >= seat.until and seat.number not in vote.parties:
+    assert member.ended_at is not None, "it has ended"
+    if member.removed:
+        require_can_appoint(ctx, member.role, member)
+    for vote in office_votes.list_pending(ctx.tx, member.group_id) if holds_office(member) else ():
+        if (
+            vote.role is member.role
+            and vote.poll.opens_at >= member.ended_at
+            and member.number not in vote.parties
+        ):
             text = Text("A vote on this office has opened since. You can join again as a member.")
             raise CommandError(text, buttons=(_make_details_button(vote),))
-    if has_mandate(seat, ctx.now):
-        disqualifications.lift(ctx.tx, seat.group_id, seat.person_id, seat.role.value)
-    memberships.give_back(ctx.tx, seat.id)
-    if holds_office(seat):
-        announce(ctx, entry)
+    if has_mandate(member, ctx.now):
+        disqualifications.lift_disqualification(ctx.tx, member.group_id, member.person_id, member.role.value)
+    memberships.restore_membership(ctx.tx, member.id)
+    if holds_office(member):
+        announce_change(ctx, audit_seq)
 
 
-def restore_term(ctx: Caller, seat: Member, before: Office, term_count: int) -> None:
+def restore_term(ctx: OfficeContext, member: Member, before: Office, term_count: int) -> None:
     """Undo the release of a member whose term had ended.
 
     Raises:
         CommandError: See `require_can_change_office`.
     """
-    change_office(ctx, seat, before, Authority.TERM_END)
-    memberships.get_row(ctx.tx, seat.id).terms = term_count
+    change_office(ctx, member, before, ChangeAuthority.TERM_END)
+    memberships.get_membership_row(ctx.tx, member.id).term_count = term_count
 
 
-def require_can_hand_over(ctx: Caller, seat: Member, person_id: int | None = None) -> None:
+def require_can_reassign(ctx: OfficeContext, member: Member, person_id: int | None = None) -> None:
     """Check that a coordinator can choose who uses a membership, which counts as a removal and an appointment.
 
     Raises:
         CommandError: It is protected or on the roll of a pending vote, or its role cannot be given now.
     """
-    require_can_remove(ctx, seat)
+    require_can_remove(ctx, member)
     require_can_appoint(
-        ctx, seat.role, memberships.find_latest(ctx.tx, seat.group_id, person_id) if person_id else None
+        ctx, member.role, memberships.find_latest(ctx.tx, member.group_id, person_id) if person_id else None
     )
 
 
-def merge_offices(ctx: Caller, ended: Member, kept: Member) -> None:
+def merge_offices(ctx: OfficeContext, ended: Member, kept: Member) -> None:
     """Give the remaining one of a person's two memberships the higher office, with its term and mandate."""
     if ended.role.rank > kept.role.rank or (ended.role is kept.role and has_mandate(ended, ctx.now)):
-        elections.settle_place(ctx.tx, ended.group_id, ended.number)
-        _write(ctx, kept, Office(ended.role, ended.term_until, kept.votes), ended.mandate_poll_id)
-        memberships.get_row(ctx.tx, kept.id).terms = ended.terms
+        elections.clear_held_seats(ctx.tx, ended.group_id, ended.number)
+        _save_office(ctx, kept, Office(ended.role, ended.term_ends_at, kept.can_vote), ended.mandate_poll_id)
+        memberships.get_membership_row(ctx.tx, kept.id).term_count = ended.term_count
 
 
-def _write(ctx: Caller, seat: Member, new: Office, mandate_poll_id: int | None) -> None:
-    count = 0 if new.until is None else terms_of_office.next_term(seat, new.role)
-    if new.until and seat.term_until and seat.role is new.role and mandate_poll_id is None:
+def _save_office(ctx: OfficeContext, member: Member, new: Office, mandate_poll_id: int | None) -> None:
+    count = 0 if new.ends_at is None else terms_of_office.get_next_term_number(member, new.role)
+    if new.ends_at and member.term_ends_at and member.role is new.role and mandate_poll_id is None:
         # A new date for a term that is far from its end is a correction, and not a further term.
         is_renewed = (
-            seat.term_until <= ctx.now + terms_of_office.SOON
-            and new.until > seat.term_until + terms_of_office.SOON
+            member.term_ends_at <= ctx.now + terms_of_office.RENEWAL_PERIOD
+            and new.ends_at > member.term_ends_at + terms_of_office.RENEWAL_PERIOD
         )
-        count = count if is_renewed else seat.terms
-    row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
-    row.role, row.votes, row.mandate_poll_id = new.role, new.votes, mandate_poll_id
-    row.term_until, row.terms = new.until, count
-    if seat.term_until or new.until:
-        terms_of_office.watch(ctx.tx, seat.group_id, new.until, ctx.now)
+        count = count if is_renewed else member.term_count
+    row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+    row.role, row.can_vote, row.mandate_poll_id = new.role, new.can_vote, mandate_poll_id
+    row.term_ends_at, row.term_count = new.ends_at, count
+    if member.term_ends_at or new.ends_at:
+        terms_of_office.schedule_term_end(ctx.tx, member.group_id, new.ends_at, ctx.now)
 
 
 # Offices by a platform role
 
 
-def set_mapped_role(ctx: Caller, seat: Member, role: Role | None) -> bool:
+def set_mapped_role(ctx: OfficeContext, member: Member, role: Role | None) -> bool:
     """Set the office that a member has by a platform role, and return whether they have it.
 
     A platform role appoints nobody whom a coordinator could not appoint.
     """
-    mapped = Role(seat.mapped_role) if seat.mapped_role else None
+    mapped = Role(member.mapped_role) if member.mapped_role else None
     if role is mapped:
         return True
     is_gain = role is not None and (mapped is None or role.rank > mapped.rank)
     if role is not None and is_gain:
         try:
-            require_can_appoint(ctx, role, seat)
+            require_can_appoint(ctx, role, member)
         except CommandError:
             return False
-    _write_mapped_role(ctx, seat, role)
-    office = higher(seat.role, role)
-    if office is not get_office(seat) and max(office.rank, get_office(seat).rank) > Role.MEMBER.rank:
-        _log(ctx, APPOINTED if is_gain else REMOVED, seat, Office(office, votes=seat.votes), by=None)
+    _write_mapped_role(ctx, member, role)
+    office = get_effective_role(member.role, role)
+    if office is not get_office(member) and max(office.rank, get_office(member).rank) > Role.MEMBER.rank:
+        _log_change(
+            ctx,
+            APPOINTED if is_gain else REMOVED,
+            member,
+            Office(office, can_vote=member.can_vote),
+            actor=None,
+        )
     return True
 
 
-def keep_mapped_role(ctx: Caller, seat: Member) -> None:
+def make_mapped_role_permanent(ctx: OfficeContext, member: Member) -> None:
     """Turn the office that a member has by a platform role into their own."""
-    own = Office(get_office(seat), votes=seat.votes)
-    _write_mapped_role(ctx, seat, None)
-    if own.role is not seat.role:
-        _write(ctx, seat, own, None)
-        _log(ctx, "member.role", seat, own, by=None)
+    own = Office(get_office(member), can_vote=member.can_vote)
+    _write_mapped_role(ctx, member, None)
+    if own.role is not member.role:
+        _save_office(ctx, member, own, None)
+        _log_change(ctx, "member.role", member, own, actor=None)
 
 
-def _write_mapped_role(ctx: Caller, seat: Member, role: Role | None) -> None:
-    row = memberships.get_row(ctx.tx, seat.id)
+def _write_mapped_role(ctx: OfficeContext, member: Member, role: Role | None) -> None:
+    row = memberships.get_membership_row(ctx.tx, member.id)
     row.mapped_role = role.value if role else ""
-    if seat.lent is not None and seat.lent.value == seat.mapped_role and seat.lent_until is None:
-        row.lent_role = None
+    if (
+        member.temporary_role is not None
+        and member.temporary_role.value == member.mapped_role
+        and member.temporary_role_until is None
+    ):
+        row.temporary_role = None
 
 
 # The audit log and the channel
 
 
-def _log(ctx: Caller, kind: str, seat: Member, new: Office, by: int | None = audit.CALLER) -> None:
-    facts = {"participant": seat.number, **new.facts}
-    if new.votes is not seat.votes:
-        facts["votes"] = "yes" if new.votes else "no"
-    audit_seq = audit.log_event(ctx, kind, audit.NewEntity(seat.group_id, f"#{seat.number}"), facts, by=by)
+def _log_change(
+    ctx: OfficeContext, kind: str, member: Member, new: Office, actor: int | None = audit.CALLER
+) -> None:
+    facts = {"participant": member.number, **new.audit_facts}
+    if new.can_vote is not member.can_vote:
+        facts["votes"] = "yes" if new.can_vote else "no"
+    audit_seq = audit.log_event(
+        ctx, kind, audit.AuditSubject(member.group_id, f"#{member.number}"), facts, actor=actor
+    )
     if kind != "member.role":
-        announce(ctx, audit_seq)
+        announce_change(ctx, audit_seq)
 
 
-def announce(ctx: Caller, entry: int) -> None:
+def announce_change(ctx: OfficeContext, audit_seq: int) -> None:
     """Tell the group's channels of the change of office in an audit entry.
 
     Changes that are committed together, such as those of an import, share one message.
     """
     session, group_id, now = ctx.tx, ctx.group.id, ctx.now
-    key = announce, group_id
-    session.shared.setdefault(key, []).append(entry)
+    key = announce_change, group_id
+    session.batch_state.setdefault(key, []).append(audit_seq)
 
     def post() -> None:
-        entries = session.shared.pop(key)
+        entries = session.batch_state.pop(key)
         subject = "/".join(map(str, (group_id, len(entries), *entries[:MAX_ANNOUNCED])))
         for address in groups.list_channel_addresses(session, group_id):
             outbox.enqueue_message(session, ANNOUNCEMENT, subject, address, now)
 
-    session.at_end(key, post)
+    session.defer_call(key, post)

@@ -20,25 +20,25 @@ from bot.models.members import (
     is_active_member,
     resolve_locale,
 )
-from bot.ports import NamedRow
+from bot.ports import PersonMatch
 from storage.db.normalize import normalize_name
 from storage.db.session import Session
 from storage.engine import idempotency
 from storage.groups.tables import (
     ACCOUNT,
     CHANNEL,
-    GONE,
     GROUP,
     HAS_ACCOUNT,
     IS_ACTIVE,
     IS_CURRENT,
+    IS_DEACTIVATED,
+    IS_EMAIL_ONLY,
+    IS_REACHABLE,
     MEMBERSHIP,
-    ONLY_BY_MAIL,
     PERSON,
-    REACHED,
     STAKEHOLDER,
-    AccountRow,
-    ChannelRow,
+    Account,
+    GroupChannel,
     MembershipRow,
     PersonRow,
 )
@@ -47,36 +47,36 @@ GROUP_COLUMNS = (
     GROUP.c.id,
     GROUP.c.key,
     GROUP.c.name,
-    GROUP.c.zone,
+    GROUP.c.timezone,
     GROUP.c.language,
-    GROUP.c.stage,
-    GROUP.c.joining,
-    GROUP.c.last_at,
+    GROUP.c.status,
+    GROUP.c.join_policy,
+    GROUP.c.last_entry_at,
     GROUP.c.public_from,
-    GROUP.c.address,
-    GROUP.c.follows,
+    GROUP.c.slug,
+    GROUP.c.role_sync_mode,
     GROUP.c.terms,
 )
 """The fields of `bot.models.members.Group`, in order."""
-SEAT_COLUMNS = (
+MEMBERSHIP_COLUMNS = (
     MEMBERSHIP.c.id,
     MEMBERSHIP.c.number,
     sa.func.coalesce(STAKEHOLDER.c.name, ""),
     MEMBERSHIP.c.role,
-    MEMBERSHIP.c.lent_role,
-    MEMBERSHIP.c.lent_until,
-    MEMBERSHIP.c.votes,
+    MEMBERSHIP.c.temporary_role,
+    MEMBERSHIP.c.temporary_role_until,
+    MEMBERSHIP.c.can_vote,
     MEMBERSHIP.c.added_by,
-    MEMBERSHIP.c.held_by,
+    MEMBERSHIP.c.platform_role_id,
 )
 """The fields of `bot.models.members.Membership`, in order."""
 _PERSON_FIELDS = (
     PERSON.c.id,
     PERSON.c.name,
     PERSON.c.language,
-    PERSON.c.zone,
-    PERSON.c.heard_locale,
-    PERSON.c.heard_zone,
+    PERSON.c.timezone,
+    PERSON.c.platform_locale,
+    PERSON.c.platform_timezone,
 )
 
 
@@ -86,7 +86,7 @@ def _select_from_first_group(column: sa.ColumnElement[str]) -> sa.ScalarSelect[s
         sa.select(column)
         .join(MEMBERSHIP, MEMBERSHIP.c.group_id == GROUP.c.id)
         .where(MEMBERSHIP.c.person_id == PERSON.c.id)
-        .order_by(IS_CURRENT.desc(), MEMBERSHIP.c.until.desc(), MEMBERSHIP.c.id)
+        .order_by(IS_CURRENT.desc(), MEMBERSHIP.c.ended_at.desc(), MEMBERSHIP.c.id)
         .limit(1)
         .correlate(PERSON)
         .scalar_subquery()
@@ -96,14 +96,14 @@ def _select_from_first_group(column: sa.ColumnElement[str]) -> sa.ScalarSelect[s
 PERSON_COLUMNS = (
     *_PERSON_FIELDS,
     _select_from_first_group(GROUP.c.language),
-    _select_from_first_group(GROUP.c.zone),
+    _select_from_first_group(GROUP.c.timezone),
 )
 
 
-def as_person(*values: Any) -> Person:
+def make_person(*values: Any) -> Person:
     """Build a person from the values of `PERSON_COLUMNS`."""
     language, timezone = values[-2:]
-    return replace(Person(*values[:-2]), usual=UserLocale(language or "en", timezone or "UTC"))
+    return replace(Person(*values[:-2]), default_locale=UserLocale(language or "en", timezone or "UTC"))
 
 
 # The context of a request. Commands and the outbox run these statements all the time, so they are built once.
@@ -111,10 +111,10 @@ def as_person(*values: Any) -> Person:
 _ACCOUNT_REF = sa.bindparam("account", type_=sa.String)
 _CHANNEL = sa.bindparam("channel", type_=sa.String)
 _GROUP_ID = sa.bindparam("group", type_=sa.Integer)
-_STATUS_COLUMNS = MEMBERSHIP.c.pending, GONE, MEMBERSHIP.c.lost_role
+_STATUS_COLUMNS = MEMBERSHIP.c.pending, IS_DEACTIVATED, MEMBERSHIP.c.lost_role
 _STATUS_START = len(_PERSON_FIELDS)
 _GROUP_START = _STATUS_START + len(_STATUS_COLUMNS)
-_SEAT_START = _GROUP_START + len(GROUP_COLUMNS)
+_MEMBERSHIP_START = _GROUP_START + len(GROUP_COLUMNS)
 
 
 def _select_context(is_the_group: sa.ColumnElement[bool]) -> sa.Select[*tuple[Any, ...]]:
@@ -131,8 +131,8 @@ def _select_context(is_the_group: sa.ColumnElement[bool]) -> sa.Select[*tuple[An
         .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
     )
     # A command that writes needs these too, and here they cost no statement of their own.
-    for_writers = GROUP.c.seq, GROUP.c.hash, idempotency.ANSWER
-    columns = *_PERSON_FIELDS, *_STATUS_COLUMNS, *GROUP_COLUMNS, *SEAT_COLUMNS, *for_writers
+    for_writers = GROUP.c.audit_seq, GROUP.c.audit_hash, idempotency.STORED_REPLY
+    columns = *_PERSON_FIELDS, *_STATUS_COLUMNS, *GROUP_COLUMNS, *MEMBERSHIP_COLUMNS, *for_writers
     return sa.select(*columns).select_from(joined)
 
 
@@ -155,7 +155,7 @@ def _is_visible() -> sa.ColumnElement[bool]:
     return GROUP.c.public_from.is_not(None) | uses_channel | is_member
 
 
-_GROUP_OF_CHANNEL = sa.select(CHANNEL.c.group_id).where(CHANNEL.c.channel == _CHANNEL)
+_GROUP_OF_CHANNEL = sa.select(CHANNEL.c.group_id).where(CHANNEL.c.address == _CHANNEL)
 _CONTEXT_IN_CHANNEL = _select_context(GROUP.c.id == _GROUP_OF_CHANNEL.scalar_subquery())
 _CONTEXT_IN_GROUP = _select_context(GROUP.c.id == _GROUP_ID)
 _CONTEXT_BY_BUTTON = _select_context((GROUP.c.id == _GROUP_ID) & _is_visible())
@@ -165,12 +165,12 @@ _PERSON_BY_ID = sa.select(*PERSON_COLUMNS).where(PERSON.c.id == sa.bindparam("pe
 _PERSON_OF_ACCOUNT = sa.select(ACCOUNT.c.person_id).where(ACCOUNT.c.ref == _ACCOUNT_REF)
 
 
-def context(
+def load_context(
     session: Session,
     account: AccountRef | None,
-    where: ChannelRef,
+    channel: ChannelRef,
     group: str | int | None,
-    request: str = "",
+    request_id: str = "",
 ) -> CallerInfo:
     """Return the person, group and membership of a request.
 
@@ -184,47 +184,49 @@ def context(
             message, the person's only group.
         request_id: The idempotency key, whose stored reply is read by the same statement.
     """
-    ref, address = str(account) if account else "", str(where.home)
+    ref, address = str(account) if account else "", str(channel.without_thread)
     if isinstance(group, int):
         lock_group(session, group)
-        result = _read_context(session, _CONTEXT_BY_BUTTON, request, ref, channel=address, group_id=group)
+        result = _read_context(session, _CONTEXT_BY_BUTTON, request_id, ref, channel=address, group_id=group)
         if result.group is None and result.person and _is_on_office_roll(session, group, result.person.id):
             # They were removed after the record date. As after the loss of a platform role, only that vote remains.
             return CallerInfo(
-                replace(result.person, gone=True, lost_role=True), get_group(session, group), None
+                replace(result.person, is_deactivated=True, lost_role=True), get_group(session, group), None
             )
         return result
-    if account is None and where.is_private:  # The scheduler.
+    if account is None and channel.is_private:  # The scheduler.
         return CallerInfo(None, None, None)
-    if group is not None or where.is_private:
+    if group is not None or channel.is_private:
         group = _find_own_group(session, ref, group)
-    elif session.writes and session.postgresql:
-        group = session.scalar(_GROUP_OF_CHANNEL, {"channel": address}) or at_shared(session, where)
+    elif session.writes and session.is_postgresql:
+        group = session.scalar(_GROUP_OF_CHANNEL, {"channel": address}) or find_shared_channel_group(
+            session, channel
+        )
     else:
-        result = _read_context(session, _CONTEXT_IN_CHANNEL, request, ref, channel=address)
-        if result.group is not None or (group := at_shared(session, where)) is None:
+        result = _read_context(session, _CONTEXT_IN_CHANNEL, request_id, ref, channel=address)
+        if result.group is not None or (group := find_shared_channel_group(session, channel)) is None:
             return result
     if group is not None:
         lock_group(session, group)
-    return _read_context(session, _CONTEXT_IN_GROUP, request, ref, group_id=group)
+    return _read_context(session, _CONTEXT_IN_GROUP, request_id, ref, group_id=group)
 
 
 def _read_context(
     session: Session,
     query: sa.Select[*tuple[Any, ...]],
-    request: str,
+    request_id: str,
     account: str,
     *,
     channel: str = "",
     group_id: int | None = None,
 ) -> CallerInfo:
-    params = {"request": request, "account": account, "channel": channel, "group": group_id}
+    params = {"request": request_id, "account": account, "channel": channel, "group": group_id}
     *row, seq, head, reply = session.exec(query, params=params).one()
     result = _make_context(row)
     if session.writes:
-        idempotency.looked_up(session, request, reply)
+        idempotency.cache_stored_reply(session, request_id, reply)
         if result.group is not None:
-            session.heads_read[result.group.id] = seq, head, result.group.last_at
+            session.audit_heads[result.group.id] = seq, head, result.group.last_entry_at
     if result.group is None and result.person is not None and result.person.id is not None:
         return replace(result, person=find_person(session, result.person.id))
     return result
@@ -233,7 +235,7 @@ def _read_context(
 def _make_context(row: Sequence[Any]) -> CallerInfo:
     pending, is_deactivated, lost_role = map(bool, row[_STATUS_START:_GROUP_START])
     sender: tuple[Any, ...] = (*row[:_STATUS_START], pending, is_deactivated, lost_role)
-    group, membership = row[_GROUP_START:_SEAT_START], row[_SEAT_START:]
+    group, membership = row[_GROUP_START:_MEMBERSHIP_START], row[_MEMBERSHIP_START:]
     return CallerInfo(
         Person(*sender) if sender[0] is not None else None,
         Group(*group) if group[0] is not None else None,
@@ -271,8 +273,8 @@ class GroupName(NamedTuple):
 
     id: int
     name: str
-    folded: str
-    stage: GroupStatus
+    normalized_name: str
+    status: GroupStatus
 
 
 def _find_own_group(session: Session, account: str, name: str | None) -> int | None:
@@ -281,56 +283,62 @@ def _find_own_group(session: Session, account: str, name: str | None) -> int | N
     A closed group counts only if it is named, and no open one has that name.
     """
     named = [
-        group for group in groups_at(session, account) if name is None or group.folded == normalize_name(name)
+        group
+        for group in list_account_groups(session, account)
+        if name is None or group.normalized_name == normalize_name(name)
     ]
-    not_closed = [group for group in named if group.stage is not GroupStatus.CLOSED]
+    not_closed = [group for group in named if group.status is not GroupStatus.CLOSED]
     matches = not_closed if not_closed or name is None else named
     return matches[0].id if len(matches) == 1 else None
 
 
 _GROUPS_OF_ACCOUNT = (
-    sa.select(GROUP.c.id, GROUP.c.name, GROUP.c.folded, GROUP.c.stage)
+    sa.select(GROUP.c.id, GROUP.c.name, GROUP.c.normalized_name, GROUP.c.status)
     .join(MEMBERSHIP, (MEMBERSHIP.c.group_id == GROUP.c.id) & IS_CURRENT)
     .join(ACCOUNT, ACCOUNT.c.person_id == MEMBERSHIP.c.person_id)
     .where(ACCOUNT.c.ref == _ACCOUNT_REF)
-    .order_by(GROUP.c.folded)
+    .order_by(GROUP.c.normalized_name)
 )
 
 
-def groups_at(session: Session, account: str) -> list[GroupName]:
+def list_account_groups(session: Session, account: str) -> list[GroupName]:
     """List the groups of which an account's person is a member, by name."""
     return [GroupName(*row) for row in session.exec(_GROUPS_OF_ACCOUNT, params={"account": account}).all()]
 
 
-def own_groups(session: Session, account: AccountRef, typed: str = "") -> list[str]:
+def list_own_group_names(session: Session, account: AccountRef, text: str = "") -> list[str]:
     """List the names that contain `text`, of the open groups of which an account's person is a member."""
-    own = groups_at(session, str(account))
+    own = list_account_groups(session, str(account))
     return [
         group.name
         for group in own
-        if group.stage is not GroupStatus.CLOSED and normalize_name(typed) in group.folded
+        if group.status is not GroupStatus.CLOSED and normalize_name(text) in group.normalized_name
     ]
 
 
-def room(channel: ChannelRef) -> str:
-    """Return a channel's address without its workspace, for `ChannelRow.room`."""
+def get_shared_address(channel: ChannelRef) -> str:
+    """Return a channel's address without its workspace, for `GroupChannel.shared_address`."""
     return str(ChannelRef(channel.platform, "", channel.channel))
 
 
-def is_home(session: Session, group_id: int, channel: ChannelRef) -> bool:
+def is_group_channel(session: Session, group_id: int, channel: ChannelRef) -> bool:
     """Return whether a channel belongs to a group."""
-    owner_id = session.scalar(_GROUP_OF_CHANNEL, {"channel": str(channel.home)})
-    return (owner_id or at_shared(session, channel)) == group_id
+    owner_id = session.scalar(_GROUP_OF_CHANNEL, {"channel": str(channel.without_thread)})
+    return (owner_id or find_shared_channel_group(session, channel)) == group_id
 
 
-_GROUP_OF_ROOM = select(ChannelRow.group_id).where(ChannelRow.room == sa.bindparam("shared_address"))
+_GROUP_OF_SHARED_CHANNEL = select(GroupChannel.group_id).where(
+    GroupChannel.shared_address == sa.bindparam("shared_address")
+)
 
 
-def at_shared(session: Session, channel: ChannelRef) -> int | None:
+def find_shared_channel_group(session: Session, channel: ChannelRef) -> int | None:
     """Return the id of the group that uses a shared channel, whichever workspace it was added from."""
-    if not channel.space or channel.is_private:
+    if not channel.workspace or channel.is_private:
         return None
-    return session.exec(_GROUP_OF_ROOM, params={"shared_address": room(channel)}).first()
+    return session.exec(
+        _GROUP_OF_SHARED_CHANNEL, params={"shared_address": get_shared_address(channel)}
+    ).first()
 
 
 def lock_group(session: Session, group_id: int) -> None:
@@ -338,7 +346,7 @@ def lock_group(session: Session, group_id: int) -> None:
 
     `load_context` does this too, but scheduled commands have no context. SQLite has only one writer and needs no lock.
     """
-    if session.writes and session.postgresql:
+    if session.writes and session.is_postgresql:
         session.scalar(_LOCK_GROUP, {"group": group_id})
 
 
@@ -348,9 +356,9 @@ def get_group(session: Session, group_id: int) -> Group:
 
 
 @cache
-def any_found(sought: tuple[tuple[Any, ...], ...]) -> sa.Select[*tuple[bool, ...]]:
+def combine_inbox_queries(queries: tuple[tuple[Any, ...], ...]) -> sa.Select[*tuple[bool, ...]]:
     """Return one statement that tells, for each tuple of queries, whether any of them finds a row."""
-    return sa.select(*(sa.or_(*map(sa.exists, alternatives)) for alternatives in sought))
+    return sa.select(*(sa.or_(*map(sa.exists, alternatives)) for alternatives in queries))
 
 
 # Persons and their accounts
@@ -361,85 +369,90 @@ def find_person_id(session: Session, account: AccountRef) -> int | None:
     return session.scalars(_PERSON_OF_ACCOUNT, {"account": str(account)}).first()
 
 
-def person_of_address(session: Session, address: str) -> int | None:
+def find_person_id_by_address(session: Session, address: str) -> int | None:
     """Return the id of the person in the private conversation with this address, or None if they are unknown."""
     return find_person_id(session, ChannelRef.parse(address).account)
 
 
-def person_of(session: Session, account: AccountRef, name: str, at: datetime) -> int:
+def get_or_create_person(session: Session, account: AccountRef, name: str, now: datetime) -> int:
     """Return the id of an account's person, adding both if they are new."""
     person_id = find_person_id(session, account)
     if person_id is None:
-        person_id = session.save(PersonRow(name=name or account.user, created_at=at)).id
+        person_id = session.save(PersonRow(name=name or account.user, created_at=now)).id
         add_account(session, person_id, account)
     return person_id
 
 
 def add_account(session: Session, person_id: int, account: AccountRef) -> AccountRef:
     """Add an account to a person, and return it."""
-    session.add(AccountRow(ref=str(account), person_id=person_id))
+    session.add(Account(ref=str(account), person_id=person_id))
     return account
 
 
-def add_expected(session: Session, name: str, at: datetime, *, zone: str = "") -> int:
+def add_placeholder_person(session: Session, name: str, now: datetime, *, timezone: str = "") -> int:
     """Add a person without an account, such as a name on an imported list, and return their id."""
-    return session.save(PersonRow(name=name, zone=zone, created_at=at)).id
+    return session.save(PersonRow(name=name, timezone=timezone, created_at=now)).id
 
 
 def find_person(session: Session, person_id: int) -> Person | None:
     """Return a person, with the language and time zone of their first group as a fallback."""
     row = session.exec(_PERSON_BY_ID, params={"person_id": person_id}).first()
-    return as_person(*row) if row else None
+    return make_person(*row) if row else None
 
 
-def name_of(session: Session, person_id: int) -> str:
+def get_person_name(session: Session, person_id: int) -> str:
     """Return a person's name, or "" if they are unknown or erased."""
     return session.exec(select(PersonRow.name).where(PersonRow.id == person_id)).first() or ""
 
 
-def get_row(session: Session, person_id: int) -> PersonRow:
+def get_person_row(session: Session, person_id: int) -> PersonRow:
     """Return a person's row, to assign their language or time zone."""
     return session.get_one(PersonRow, person_id)
 
 
-def rename(session: Session, person_id: int, was: str, name: str) -> None:
+def update_name(session: Session, person_id: int, old_name: str, name: str) -> None:
     """Change a person's name, if it is still `old_name`."""
-    unchanged = col(PersonRow.id) == person_id, col(PersonRow.name) == was
+    unchanged = col(PersonRow.id) == person_id, col(PersonRow.name) == old_name
     session.exec(sa.update(PersonRow).where(*unchanged).values(name=name))
 
 
-def hear(session: Session, person_id: int, locale: str, zone: str) -> None:
+def set_platform_locale(session: Session, person_id: int, locale: str, timezone: str) -> None:
     """Store the locale and time zone that a person's platform reports."""
-    row = get_row(session, person_id)
-    row.heard_locale, row.heard_zone = locale, zone
+    row = get_person_row(session, person_id)
+    row.platform_locale, row.platform_timezone = locale, timezone
 
 
 # Finding members by name
 
 
-def find_named(
-    session: Session, group_id: int | None, typed: str, mention: AccountRef | None, *, member: bool = False
-) -> Sequence[NamedRow]:
+def list_matching_people(
+    session: Session,
+    group_id: int | None,
+    text: str,
+    mention: AccountRef | None,
+    *,
+    members_only: bool = False,
+) -> Sequence[PersonMatch]:
     """List the people that a mention or a typed name can mean.
 
     A first name is enough. `#7` means participant 7; buttons use that form, because names are not unique.
     With `members_only`, a mention also matches a member of that name who has no account on its platform.
     """
     if mention is not None:
-        return _list_mentioned(session, group_id, typed, mention, member=member)
-    number = typed.removeprefix("#")
-    if typed.startswith("#") and number.isascii() and number.isdecimal() and len(number) < 10:
+        return _list_mentioned(session, group_id, text, mention, members_only=members_only)
+    number = text.removeprefix("#")
+    if text.startswith("#") and number.isascii() and number.isdecimal() and len(number) < 10:
         return _list_members(session, group_id, MEMBERSHIP.c.number == int(number))
-    name = normalize_name(typed.removeprefix("@"))
-    matches = _list_members(session, group_id, MEMBERSHIP.c.folded == name)
+    name = normalize_name(text.removeprefix("@"))
+    matches = _list_members(session, group_id, MEMBERSHIP.c.normalized_name == name)
     if not matches and name.isalpha():
-        return _list_members(session, group_id, MEMBERSHIP.c.folded.like(f"{name} %"))
+        return _list_members(session, group_id, MEMBERSHIP.c.normalized_name.like(f"{name} %"))
     return matches
 
 
 def _list_mentioned(
-    session: Session, group_id: int | None, typed: str, mention: AccountRef, *, member: bool
-) -> list[NamedRow]:
+    session: Session, group_id: int | None, text: str, mention: AccountRef, *, members_only: bool
+) -> list[PersonMatch]:
     is_member = (
         (MEMBERSHIP.c.person_id == ACCOUNT.c.person_id) & (MEMBERSHIP.c.group_id == group_id) & IS_CURRENT
     )
@@ -450,17 +463,17 @@ def _list_mentioned(
         .where(ACCOUNT.c.ref == str(mention))
     )
     name, person_id, membership_id = session.exec(query).first() or (mention.user, None, None)
-    if member and membership_id is None:  # They may take part by email.
-        has_name = MEMBERSHIP.c.folded == normalize_name(typed.removeprefix("@").replace("-", " "))
+    if members_only and membership_id is None:  # They may take part by email.
+        has_name = MEMBERSHIP.c.normalized_name == normalize_name(text.removeprefix("@").replace("-", " "))
         has_account = HAS_ACCOUNT.where(ACCOUNT.c.ref.like(f"{mention.platform}:%"))
         if matches := _list_members(session, group_id, has_name & ~has_account):
             return [replace(match, account=mention) for match in matches]
-    return [NamedRow(name, mention, person_id, membership_id)]
+    return [PersonMatch(name, mention, person_id, membership_id)]
 
 
 def _list_members(
     session: Session, group_id: int | None, condition: sa.ColumnElement[bool]
-) -> list[NamedRow]:
+) -> list[PersonMatch]:
     stakeholder = sa.select(STAKEHOLDER.c.name).where(STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
     query = (
         sa.select(
@@ -474,53 +487,55 @@ def _list_members(
         .order_by(MEMBERSHIP.c.id)
     )
     return [
-        NamedRow(name, None, person_id, membership_id, number, stakeholder_name or "")
+        PersonMatch(name, None, person_id, membership_id, number, stakeholder_name or "")
         for name, person_id, membership_id, number, stakeholder_name in session.exec(query).all()
     ]
 
 
-def find_like(session: Session, group_id: int, typed: str, most: int) -> list[str]:
+def suggest_member_names(session: Session, group_id: int, text: str, limit: int) -> list[str]:
     """List the names of members that contain `text`, ignoring case and accents."""
-    fragment = normalize_name(typed.removeprefix("@")).replace("%", "").replace("_", "")
+    fragment = normalize_name(text.removeprefix("@")).replace("%", "").replace("_", "")
     query = select(MembershipRow.name).where(
-        MembershipRow.group_id == group_id, col(MembershipRow.folded).contains(fragment), IS_CURRENT
+        MembershipRow.group_id == group_id, col(MembershipRow.normalized_name).contains(fragment), IS_CURRENT
     )
-    return list(session.exec(query.order_by(MembershipRow.folded).limit(most)))
+    return list(session.exec(query.order_by(MembershipRow.normalized_name).limit(limit)))
 
 
 # Where people receive messages
 
 
-def by_mail(session: Session, group_id: int) -> list[int]:
+def list_email_only_person_ids(session: Session, group_id: int) -> list[int]:
     """List the person ids of a group's members who have no chat account."""
-    query = select(MembershipRow.person_id).where(MembershipRow.group_id == group_id, IS_ACTIVE, ONLY_BY_MAIL)
+    query = select(MembershipRow.person_id).where(
+        MembershipRow.group_id == group_id, IS_ACTIVE, IS_EMAIL_ONLY
+    )
     return list(session.exec(query))
 
 
-def is_by_mail(session: Session, person_id: int) -> bool:
+def is_email_only(session: Session, person_id: int) -> bool:
     """Return whether a person is a current or former member who has no chat account."""
-    query = select(MembershipRow.id).where(MembershipRow.person_id == person_id, ONLY_BY_MAIL)
+    query = select(MembershipRow.id).where(MembershipRow.person_id == person_id, IS_EMAIL_ONLY)
     return session.exec(query.limit(1)).first() is not None
 
 
-def address_of(session: Session, person_id: int) -> str | None:
+def find_private_address(session: Session, person_id: int) -> str | None:
     """Return the address of the private conversation with a person's chosen account, or else with their first.
 
     Returns None if they have no account that can receive messages.
     """
-    query = select(AccountRow.ref).where(AccountRow.person_id == person_id, REACHED)
-    ref = session.exec(query.order_by(col(AccountRow.told).desc(), col(AccountRow.id))).first()
+    query = select(Account.ref).where(Account.person_id == person_id, IS_REACHABLE)
+    ref = session.exec(query.order_by(col(Account.is_preferred).desc(), col(Account.id))).first()
     return None if ref is None else str(ChannelRef.private(AccountRef.parse(ref)))
 
 
-def reader_at(session: Session, address: str, group: Group) -> UserLocale | None:
+def find_recipient_locale(session: Session, address: str, group: Group) -> UserLocale | None:
     """Return the locale for a message about a group: the person's in a private conversation, else the group's.
 
     Returns None if the person is no longer active in the group.
     """
     channel = ChannelRef.parse(address)
     if not channel.is_private:
-        return group.reader
+        return group.locale
     query = (
         sa.select(*_PERSON_FIELDS)
         .join(ACCOUNT, ACCOUNT.c.person_id == PERSON.c.id)

@@ -13,12 +13,19 @@ from sqlmodel import Field, col, select
 from bot.addresses import ChannelRef
 from bot.frozen import frozen
 from bot.models.members import Role
-from storage.db.base import Model, StoredText, datetime_column, enum, table
+from storage.db.base import Model, StoredText, datetime_column, enum_column, get_table
 from storage.db.session import Session
-from storage.groups.tables import ACCOUNT, IS_ACTIVE, IS_COORDINATOR, MEMBERSHIP, STAKEHOLDER, in_own_groups
+from storage.groups.tables import (
+    ACCOUNT,
+    IS_ACTIVE,
+    IS_COORDINATOR,
+    MEMBERSHIP,
+    STAKEHOLDER,
+    select_in_own_groups,
+)
 
 
-class MarkRow(Model, table=True):
+class RoleMappingRow(Model, table=True):
     """A role mapping, from a role or user group in a workspace to a stakeholder group or a role."""
 
     __tablename__ = "role_mapping"
@@ -26,20 +33,20 @@ class MarkRow(Model, table=True):
 
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
-    space: StoredText = Field(index=True)
-    mark: StoredText
+    workspace: StoredText = Field(index=True)
+    platform_role_id: StoredText
     name: StoredText
     """As it is mentioned: "@delegates"."""
     stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
-    role: Role = enum(Role, default=Role.MEMBER)
-    people: int = 0
+    role: Role = enum_column(Role, default=Role.MEMBER)
+    holder_count: int = 0
     """How many had it at `counted_at`. It is 0 if the platform lists them all, because they are members then."""
     counted_at: datetime = datetime_column()
-    gone: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
+    is_deleted: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether it was deleted on its platform. Its holders remain members."""
 
 
-MARK = table(MarkRow)
+ROLE_MAPPING = get_table(RoleMappingRow)
 
 
 @frozen
@@ -48,36 +55,36 @@ class RoleMapping:
 
     id: int
     group_id: int
-    space: str
-    mark: str
+    workspace: str
+    platform_role_id: str
     name: str
     stakeholder_id: int | None
     stakeholder: str
     role: Role
-    people: int
+    holder_count: int
     counted_at: datetime
-    gone: bool
+    is_deleted: bool
 
     @property
-    def votes(self) -> bool:
+    def gives_vote(self) -> bool:
         """Whether it makes its holders voting members, rather than giving another role."""
         return self.role is Role.MEMBER
 
 
-class GoneMark(NamedTuple):
+class DeletedPlatformRole(NamedTuple):
     """A platform role that was deleted, and the number of memberships that depend on it."""
 
-    key: str
+    platform_role_id: str
     name: str
-    members: int
+    member_count: int
 
 
 _MAPPINGS = sa.select(
-    *MARK.c["id", "group_id", "workspace", "platform_role_id", "name", "stakeholder_id"],
+    *ROLE_MAPPING.c["id", "group_id", "workspace", "platform_role_id", "name", "stakeholder_id"],
     sa.func.coalesce(STAKEHOLDER.c.name, ""),
-    *MARK.c["role", "holder_count", "counted_at", "is_deleted"],
-).outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MARK.c.stakeholder_id)
-GONE = in_own_groups(MARK, IS_COORDINATOR, MARK.c.gone)
+    *ROLE_MAPPING.c["role", "holder_count", "counted_at", "is_deleted"],
+).outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == ROLE_MAPPING.c.stakeholder_id)
+INBOX_QUERY = select_in_own_groups(ROLE_MAPPING, IS_COORDINATOR, ROLE_MAPPING.c.is_deleted)
 """The inbox query for deleted platform roles in the groups that the person coordinates."""
 
 
@@ -87,45 +94,62 @@ def _list_mappings(session: Session, query: sa.Select[*tuple[Any, ...]]) -> list
 
 def list_for_group(session: Session, group_id: int) -> list[RoleMapping]:
     """List a group's mappings in the order of its stakeholder groups. If a person has two, the first applies."""
-    query = _MAPPINGS.where(MARK.c.group_id == group_id)
-    return _list_mappings(session, query.order_by(STAKEHOLDER.c.place.nulls_last(), MARK.c.id))
+    query = _MAPPINGS.where(ROLE_MAPPING.c.group_id == group_id)
+    return _list_mappings(session, query.order_by(STAKEHOLDER.c.position.nulls_last(), ROLE_MAPPING.c.id))
 
 
-def in_space(session: Session, space: str) -> list[RoleMapping]:
+def list_for_workspace(session: Session, workspace: str) -> list[RoleMapping]:
     """List the mappings of all groups in a workspace."""
     return _list_mappings(
-        session, _MAPPINGS.where(MARK.c.space == space).order_by(MARK.c.group_id, MARK.c.id)
+        session,
+        _MAPPINGS.where(ROLE_MAPPING.c.workspace == workspace).order_by(
+            ROLE_MAPPING.c.group_id, ROLE_MAPPING.c.id
+        ),
     )
 
 
-def by_mark(session: Session, group_id: int, mark: str) -> RoleMapping | None:
+def find_by_platform_role(session: Session, group_id: int, platform_role_id: str) -> RoleMapping | None:
     """Return a group's mapping of the platform role with this id."""
-    query = _MAPPINGS.where(MARK.c.group_id == group_id, MARK.c.mark == mark)
+    query = _MAPPINGS.where(
+        ROLE_MAPPING.c.group_id == group_id, ROLE_MAPPING.c.platform_role_id == platform_role_id
+    )
     return next(iter(_list_mappings(session, query)), None)
 
 
-def voting(session: Session, group_id: int) -> list[str]:
+def list_voting_role_names(session: Session, group_id: int) -> list[str]:
     """List the names of the platform roles that give a vote in a group."""
-    query = select(MarkRow.name).where(MarkRow.group_id == group_id, MarkRow.role == Role.MEMBER)
-    return list(session.exec(query.order_by(col(MarkRow.id))))
+    query = select(RoleMappingRow.name).where(
+        RoleMappingRow.group_id == group_id, RoleMappingRow.role == Role.MEMBER
+    )
+    return list(session.exec(query.order_by(col(RoleMappingRow.id))))
 
 
-def space_of(where: ChannelRef) -> str:
+def get_workspace_address(channel: ChannelRef) -> str:
     """Return the address of a channel's workspace."""
-    return str(ChannelRef(where.platform, where.space, ""))
+    return str(ChannelRef(channel.platform, channel.workspace, ""))
 
 
-def followed_in(session: Session, group_id: int, where: ChannelRef) -> list[RoleMapping]:
+def list_for_channel(session: Session, group_id: int, channel: ChannelRef) -> list[RoleMapping]:
     """List a group's mappings in the workspace of a channel."""
-    return [mapping for mapping in list_for_group(session, group_id) if mapping.space == space_of(where)]
+    return [
+        mapping
+        for mapping in list_for_group(session, group_id)
+        if mapping.workspace == get_workspace_address(channel)
+    ]
 
 
-def gone(session: Session, group_id: int) -> list[GoneMark]:
+def list_deleted_roles(session: Session, group_id: int) -> list[DeletedPlatformRole]:
     """List a group's mappings whose platform role was deleted."""
-    holders = MEMBERSHIP.c.group_id == MARK.c.group_id, MEMBERSHIP.c.held_by == MARK.c.mark, IS_ACTIVE
-    members = sa.select(sa.func.count()).where(*holders).correlate(MARK).scalar_subquery()
-    query = sa.select(MARK.c.mark, MARK.c.name, members).where(MARK.c.group_id == group_id, MARK.c.gone)
-    return [GoneMark(*row) for row in session.exec(query.order_by(MARK.c.id)).all()]
+    holders = (
+        MEMBERSHIP.c.group_id == ROLE_MAPPING.c.group_id,
+        MEMBERSHIP.c.platform_role_id == ROLE_MAPPING.c.platform_role_id,
+        IS_ACTIVE,
+    )
+    members = sa.select(sa.func.count()).where(*holders).correlate(ROLE_MAPPING).scalar_subquery()
+    query = sa.select(ROLE_MAPPING.c.platform_role_id, ROLE_MAPPING.c.name, members).where(
+        ROLE_MAPPING.c.group_id == group_id, ROLE_MAPPING.c.is_deleted
+    )
+    return [DeletedPlatformRole(*row) for row in session.exec(query.order_by(ROLE_MAPPING.c.id)).all()]
 
 
 def count_unseen_voters(session: Session, group_id: int) -> Counter[str]:
@@ -134,7 +158,11 @@ def count_unseen_voters(session: Session, group_id: int) -> Counter[str]:
     Anyone with two such roles counts twice, because the platform does not say who they are.
     """
     missing = Counter[str]()
-    counted = [mapping for mapping in list_for_group(session, group_id) if mapping.votes and mapping.people]
+    counted = [
+        mapping
+        for mapping in list_for_group(session, group_id)
+        if mapping.gives_vote and mapping.holder_count
+    ]
     if not counted:
         return missing
     is_known = ACCOUNT.c.person_id.in_(
@@ -144,53 +172,64 @@ def count_unseen_voters(session: Session, group_id: int) -> Counter[str]:
     known = session.exec(query).all()
     for mapping in counted:
         missing[mapping.stakeholder] += max(
-            mapping.people - sum(count for roles, count in known if mapping.mark in roles), 0
+            mapping.holder_count - sum(count for roles, count in known if mapping.platform_role_id in roles),
+            0,
         )
     return +missing
 
 
-def add(
+def add_mapping(
     session: Session,
     *,
     group_id: int,
-    space: str,
-    mark: str,
+    workspace: str,
+    platform_role_id: str,
     name: str,
     stakeholder_id: int | None,
     role: Role,
-    people: int,
+    holder_count: int,
     counted_at: datetime,
 ) -> None:
     """Add a mapping, replacing any that the group has for the same platform role."""
-    session.exec(sa.delete(MarkRow).where(col(MarkRow.group_id) == group_id, col(MarkRow.mark) == mark))
-    mapping = MarkRow(
+    session.exec(
+        sa.delete(RoleMappingRow).where(
+            col(RoleMappingRow.group_id) == group_id, col(RoleMappingRow.platform_role_id) == platform_role_id
+        )
+    )
+    mapping = RoleMappingRow(
         group_id=group_id,
-        space=space,
-        mark=mark,
+        workspace=workspace,
+        platform_role_id=platform_role_id,
         name=name,
         stakeholder_id=stakeholder_id,
         role=role,
-        people=people,
+        holder_count=holder_count,
         counted_at=counted_at,
     )
     session.add(mapping)
 
 
-def remove(session: Session, mark_id: int) -> None:
+def delete_mapping(session: Session, mapping_id: int) -> None:
     """Delete a mapping."""
-    session.exec(sa.delete(MarkRow).where(col(MarkRow.id) == mark_id))
+    session.exec(sa.delete(RoleMappingRow).where(col(RoleMappingRow.id) == mapping_id))
 
 
 # Reports from a platform list the mappings before their groups are locked, so a row may no longer exist.
 
 
-def lose(session: Session, mark_id: int) -> None:
+def mark_role_deleted(session: Session, mapping_id: int) -> None:
     """Record that a platform role was deleted. Only those who are members already keep their vote."""
-    session.exec(sa.update(MarkRow).where(col(MarkRow.id) == mark_id).values(is_deleted=True, holder_count=0))
+    session.exec(
+        sa.update(RoleMappingRow)
+        .where(col(RoleMappingRow.id) == mapping_id)
+        .values(is_deleted=True, holder_count=0)
+    )
 
 
-def count(session: Session, mark_id: int, people: int, at: datetime) -> None:
+def set_holder_count(session: Session, mapping_id: int, holder_count: int, now: datetime) -> None:
     """Store how many people have a platform role."""
     session.exec(
-        sa.update(MarkRow).where(col(MarkRow.id) == mark_id).values(holder_count=people, counted_at=at)
+        sa.update(RoleMappingRow)
+        .where(col(RoleMappingRow.id) == mapping_id)
+        .values(holder_count=holder_count, counted_at=now)
     )

@@ -13,84 +13,88 @@ from storage.db.session import Session
 from storage.engine import dead_letters
 from storage.groups import groups
 from storage.groups.tables import (
-    GONE,
     GROUP,
     IS_ACTIVE,
     IS_COORDINATOR,
     IS_CURRENT,
+    IS_DEACTIVATED,
     IS_FACILITATOR,
     MEMBERSHIP,
-    AccountRow,
+    Account,
     MembershipRow,
-    in_own_groups,
-    is_sitting,
+    is_current_membership,
+    select_in_own_groups,
 )
 from storage.members.disqualifications import is_disqualified
 
 
-class Whereabouts(NamedTuple):
+class AccountPresence(NamedTuple):
     """An account, with the channels and workspaces that it has left."""
 
     account: AccountRef
-    left: tuple[str, ...]
+    left_channels: tuple[str, ...]
 
     def has_left(self, channel: ChannelRef) -> bool:
         """Return whether the account has left a channel or its workspace."""
-        return any(_is_in(channel, container) for container in self.left)
+        return any(_is_in(channel, container) for container in self.left_channels)
 
-    def could_be_in(self, channel: ChannelRef) -> bool:
+    def can_access(self, channel: ChannelRef) -> bool:
         """Return whether the account has access to a channel's workspace. Discord accounts belong to no server."""
-        return self.account.platform == channel.platform and self.account.space in ("", channel.space)
+        return self.account.platform == channel.platform and self.account.workspace in ("", channel.workspace)
 
 
-def _is_in(channel: ChannelRef, place: str) -> bool:
+def _is_in(channel: ChannelRef, container: str) -> bool:
     """Return whether `container` is the channel or contains it. `discord:/` is all of Discord."""
-    address, prefix = str(channel), place.replace(":/", ":")
-    return address == place or (place.endswith("/") and address.startswith(prefix))
+    address, prefix = str(channel), container.replace(":/", ":")
+    return address == container or (container.endswith("/") and address.startswith(prefix))
 
 
-def _list_accounts(session: Session, person_id: int) -> list[AccountRow]:
-    return list(session.exec(select(AccountRow).where(AccountRow.person_id == person_id)))
+def _list_accounts(session: Session, person_id: int) -> list[Account]:
+    return list(session.exec(select(Account).where(Account.person_id == person_id)))
 
 
-def note(session: Session, account: AccountRef, place: ChannelRef, *, here: bool) -> None:
+def set_channel_presence(
+    session: Session, account: AccountRef, channel: ChannelRef, *, is_present: bool
+) -> None:
     """Record that an account is in a channel, or has left it. A reference without a channel means the workspace."""
-    row = session.exec(select(AccountRow).where(AccountRow.ref == str(account))).first()
-    if row is None or (not here and str(place) in row.gone_from):
+    row = session.exec(select(Account).where(Account.ref == str(account))).first()
+    if row is None or (not is_present and str(channel) in row.left_channels):
         return
-    left = row.gone_from
+    left = row.left_channels
     updated = (
-        tuple(address for address in left if not _is_in(place, address)) if here else (*left, str(place))
+        tuple(address for address in left if not _is_in(channel, address))
+        if is_present
+        else (*left, str(channel))
     )
     if updated != left:  # Any assignment would count as a write.
-        row.gone_from = updated
+        row.left_channels = updated
 
 
-def roles_of(session: Session, person_id: int) -> set[str]:
+def get_platform_roles(session: Session, person_id: int) -> set[str]:
     """Return the ids of the mapped platform roles that any of a person's accounts has."""
     return {role for account in _list_accounts(session, person_id) for role in account.roles}
 
 
-def note_roles(
-    session: Session, person_id: int, account: AccountRef, has: set[str], lost: set[str]
+def update_platform_roles(
+    session: Session, person_id: int, account: AccountRef, held: set[str], lost: set[str]
 ) -> set[str]:
     """Record the platform roles that an account has or has lost, and return those that changed."""
-    query = select(AccountRow).where(AccountRow.person_id == person_id, AccountRow.ref == str(account))
+    query = select(Account).where(Account.person_id == person_id, Account.ref == str(account))
     row = session.exec(query).one()
     before = set(row.roles)
-    after = (before - lost) | has
+    after = (before - lost) | held
     if after != before:
         row.roles = tuple(sorted(after))
     return after ^ before
 
 
-def groups_ever(session: Session, person_id: int) -> list[int]:
+def list_all_group_ids(session: Session, person_id: int) -> list[int]:
     """List the ids of a person's current and former groups, in order."""
     query = select(MembershipRow.group_id).where(MembershipRow.person_id == person_id).distinct()
     return list(session.exec(query.order_by(col(MembershipRow.group_id))))
 
 
-def has_left(session: Session, person_id: int, group_id: int, without: str = "") -> bool:
+def has_left_group(session: Session, person_id: int, group_id: int, ignored_address: str = "") -> bool:
     """Return whether a person has left all of a group's channels that they were in, except `ignored_address`.
 
     This is never true of somebody who takes part only by email.
@@ -98,22 +102,25 @@ def has_left(session: Session, person_id: int, group_id: int, without: str = "")
     channels = [
         ChannelRef.parse(address)
         for address in groups.list_channel_addresses(session, group_id)
-        if address != without
+        if address != ignored_address
     ]
     known = [
-        Whereabouts(AccountRef.parse(row.ref), row.gone_from) for row in _list_accounts(session, person_id)
+        AccountPresence(AccountRef.parse(row.ref), row.left_channels)
+        for row in _list_accounts(session, person_id)
     ]
     left, blocked = False, set[str]()
     if len(channels) > 1:  # Nobody can follow the group in a channel where the bot cannot post.
-        shut_out = DeliveryFailure.SHUT_OUT
+        shut_out = DeliveryFailure.NO_ACCESS
         blocked = {
-            address for address, _, failure in dead_letters.in_homes(session, group_id) if failure == shut_out
+            address
+            for address, _, failure in dead_letters.list_channel_failures(session, group_id)
+            if failure == shut_out
         }
     for presence in known:
         for channel in channels:
             if presence.has_left(channel):
                 left = True
-            elif presence.could_be_in(channel) and str(channel) not in blocked:
+            elif presence.can_access(channel) and str(channel) not in blocked:
                 return False
     return left
 
@@ -121,7 +128,7 @@ def has_left(session: Session, person_id: int, group_id: int, without: str = "")
 # Deactivated members
 
 
-class Gone(NamedTuple):
+class DeactivatedMember(NamedTuple):
     """A member who has left the group's channels or lost their platform role."""
 
     number: int
@@ -129,31 +136,33 @@ class Gone(NamedTuple):
     lost_role: bool
 
 
-def gone(session: Session, group_id: int) -> list[Gone]:
+def list_deactivated(session: Session, group_id: int) -> list[DeactivatedMember]:
     """List the approved members who are deactivated, the earliest first."""
     query = (
         select(MembershipRow.number, MembershipRow.name, MembershipRow.lost_role)
-        .where(MembershipRow.group_id == group_id, IS_CURRENT, GONE, ~col(MembershipRow.pending))
-        .order_by(col(MembershipRow.gone_at), col(MembershipRow.id))
+        .where(MembershipRow.group_id == group_id, IS_CURRENT, IS_DEACTIVATED, ~col(MembershipRow.pending))
+        .order_by(col(MembershipRow.deactivated_at), col(MembershipRow.id))
     )
-    return [Gone(*row) for row in session.exec(query).all()]
+    return [DeactivatedMember(*row) for row in session.exec(query).all()]
 
 
 _OTHER = MEMBERSHIP.alias("other")
-ANYBODY_GONE = in_own_groups(_OTHER, IS_COORDINATOR, _OTHER.c.gone_at.is_not(None), is_sitting(_OTHER))
+DEACTIVATED_INBOX_QUERY = select_in_own_groups(
+    _OTHER, IS_COORDINATOR, _OTHER.c.deactivated_at.is_not(None), is_current_membership(_OTHER)
+)
 """The inbox query for deactivated members of the groups that the person coordinates."""
 
 
 # Acting coordinators
 
-_LENT = MEMBERSHIP.c.lent_role == Role.COORDINATOR
-STANDS_IN = sa.select(MEMBERSHIP.c.id).where(
-    MEMBERSHIP.c.person_id == sa.bindparam("person", type_=sa.Integer), IS_CURRENT, _LENT
+_IS_ACTING = MEMBERSHIP.c.temporary_role == Role.COORDINATOR
+ACTING_INBOX_QUERY = sa.select(MEMBERSHIP.c.id).where(
+    MEMBERSHIP.c.person_id == sa.bindparam("person", type_=sa.Integer), IS_CURRENT, _IS_ACTING
 )
 """The inbox query for groups in which the person is an acting coordinator."""
 
 
-def keep_coordinated(session: Session, group_id: int, now: datetime) -> None:
+def update_acting_coordinators(session: Session, group_id: int, now: datetime) -> None:
     """Make the facilitators acting coordinators while no coordinator is active, unless they were voted out."""
     in_group = col(MembershipRow.group_id) == group_id
     coordinators = select(MembershipRow.id).where(in_group, IS_ACTIVE, MembershipRow.role == Role.COORDINATOR)
@@ -161,13 +170,13 @@ def keep_coordinated(session: Session, group_id: int, now: datetime) -> None:
         eligible = sa.update(MembershipRow).where(in_group, IS_FACILITATOR, ~is_disqualified(now))
         session.exec(eligible.values(temporary_role=Role.COORDINATOR))
         return
-    for row in session.exec(select(MembershipRow).where(in_group, _LENT)).all():
+    for row in session.exec(select(MembershipRow).where(in_group, _IS_ACTING)).all():
         # A member who has the current turn remains a facilitator until it ends.
-        row.lent_role = None if row.lent_until is None else Role.FACILITATOR
+        row.temporary_role = None if row.temporary_role_until is None else Role.FACILITATOR
 
 
-def stands_in(session: Session, person_id: int) -> list[tuple[int, str]]:
+def list_acting_coordinator_groups(session: Session, person_id: int) -> list[tuple[int, str]]:
     """List the id and name of each group in which a person is an acting coordinator."""
     query = sa.select(GROUP.c.id, GROUP.c.name).join(MEMBERSHIP, MEMBERSHIP.c.group_id == GROUP.c.id)
-    query = query.where(MEMBERSHIP.c.person_id == person_id, IS_CURRENT, _LENT).order_by(GROUP.c.id)
+    query = query.where(MEMBERSHIP.c.person_id == person_id, IS_CURRENT, _IS_ACTING).order_by(GROUP.c.id)
     return [(group_id, name) for group_id, name in session.exec(query).all()]

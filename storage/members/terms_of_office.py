@@ -18,17 +18,19 @@ from bot.models.notifications import NotificationSchedule
 from storage.db.session import Session
 from storage.digests import pinned_card
 from storage.engine import outbox
-from storage.groups.tables import IS_COORDINATOR, MEMBERSHIP, in_own_groups, is_sitting
+from storage.groups.tables import IS_COORDINATOR, MEMBERSHIP, is_current_membership, select_in_own_groups
 from storage.members import memberships
 from storage.members.memberships import Member
 
-SOON: Final = timedelta(days=90)
+RENEWAL_PERIOD: Final = timedelta(days=90)
 """A term that ends within this time is up for election, and a new date for it begins the next term."""
-ENDS: Final = "election terms"
+TERM_END_JOB: Final = "election terms"
 """The kind of job that reports a group's expired terms."""
 
-_holder = MEMBERSHIP.alias("holder")
-COORDINATED = in_own_groups(_holder, IS_COORDINATOR, is_sitting(_holder), _holder.c.term_until.is_not(None))
+_HOLDER = MEMBERSHIP.alias("holder")
+INBOX_QUERY = select_in_own_groups(
+    _HOLDER, IS_COORDINATOR, is_current_membership(_HOLDER), _HOLDER.c.term_ends_at.is_not(None)
+)
 """The inbox query for terms in the groups that the person coordinates."""
 
 
@@ -37,66 +39,68 @@ class Office:
     """A member's role, the last day of their term, and whether they vote."""
 
     role: Role
-    until: datetime | None = None
-    votes: bool = True
+    ends_at: datetime | None = None
+    can_vote: bool = True
 
     @staticmethod
-    def of(seat: Member) -> Office:
+    def from_member(member: Member) -> Office:
         """Return what a member is now."""
-        return Office(seat.role, seat.term_until, seat.votes)
+        return Office(member.role, member.term_ends_at, member.can_vote)
 
     @staticmethod
-    def after_term(seat: Member) -> Office:
+    def after_term(member: Member) -> Office:
         """Return what a member becomes when their term ends. Staff had no vote, and get none."""
-        return Office(Role.MEMBER if seat.role.rank > Role.MEMBER.rank and seat.votes else Role.OBSERVER)
+        return Office(
+            Role.MEMBER if member.role.rank > Role.MEMBER.rank and member.can_vote else Role.OBSERVER
+        )
 
     @property
-    def facts(self) -> dict[str, AuditValue]:
+    def audit_facts(self) -> dict[str, AuditValue]:
         """The position as facts for an audit entry."""
-        return {"role": self.role.value, **({"until": f"{self.until:%Y-%m-%d}"} if self.until else {})}
+        return {"role": self.role.value, **({"until": f"{self.ends_at:%Y-%m-%d}"} if self.ends_at else {})}
 
 
-def last_day(moment: datetime, zone: str) -> datetime:
+def to_term_end(when: datetime, timezone: str) -> datetime:
     """Return the day of a time in a zone, in the form that terms use: 23:59 UTC, the same for all readers."""
-    return datetime.combine(NotificationSchedule(zone).day(moment), time(23, 59), UTC)
+    return datetime.combine(NotificationSchedule(timezone).get_local_date(when), time(23, 59), UTC)
 
 
-def wanted_end(typed: datetime | None, role: Role, zone: str, at: datetime) -> datetime | None:
+def validate_term_end(until: datetime | None, role: Role, timezone: str, now: datetime) -> datetime | None:
     """Return the end of a term from a command's parameter `until`.
 
     Raises:
         CommandError: The day has passed, or the role is observer.
     """
-    if typed is None:
+    if until is None:
         return None
     if role is Role.OBSERVER:
         raise invalid_argument("until", Text("An observer has no term. Leave the date out."))
-    if typed <= at:
+    if until <= now:
         raise invalid_argument("until", Text("This day has passed. Choose a later one."))
-    return last_day(typed, zone)
+    return to_term_end(until, timezone)
 
 
-def next_term(seat: Member, role: Role) -> int:
+def get_next_term_number(member: Member, role: Role) -> int:
     """Return the number of the consecutive term that a member would begin in a role."""
-    return 1 + (seat.terms if seat.role is role else 0)
+    return 1 + (member.term_count if member.role is role else 0)
 
 
-def watch(session: Session, group_id: int, until: datetime | None, at: datetime) -> None:
+def schedule_term_end(session: Session, group_id: int, ends_at: datetime | None, now: datetime) -> None:
     """Refresh the pinned card after a term has changed, and schedule the notice of its end."""
-    pinned_card.refresh(session, group_id)
-    if until is not None and until > at:
-        outbox.schedule_job(session, ENDS, str(group_id), until + timedelta(minutes=1))
+    pinned_card.refresh_pinned_card(session, group_id)
+    if ends_at is not None and ends_at > now:
+        outbox.schedule_job(session, TERM_END_JOB, str(group_id), ends_at + timedelta(minutes=1))
 
 
-def over(session: Session, group_id: int, at: datetime) -> list[Member]:
+def list_expired(session: Session, group_id: int, now: datetime) -> list[Member]:
     """List the members whose term has ended and who have no successor yet."""
     return [
         member
-        for member in memberships.with_term(session, group_id)
-        if member.term_until and member.term_until < at
+        for member in memberships.list_with_term(session, group_id)
+        if member.term_ends_at and member.term_ends_at < now
     ]
 
 
-def to_release(session: Session, group_id: int, at: datetime) -> list[Member]:
+def list_releasable(session: Session, group_id: int, now: datetime) -> list[Member]:
     """List the members whose term has ended, except coordinators, who stay until the members have voted."""
-    return [member for member in over(session, group_id, at) if member.role is not Role.COORDINATOR]
+    return [member for member in list_expired(session, group_id, now) if member.role is not Role.COORDINATOR]

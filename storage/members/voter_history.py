@@ -8,7 +8,7 @@ from sqlmodel import Field, col
 
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.db.base import Model, UtcDateTime, datetime_column, personal_column, table
+from storage.db.base import Model, UtcDateTime, datetime_column, get_table, personal_column
 from storage.db.session import Session
 from storage.groups.tables import MEMBERSHIP
 
@@ -16,13 +16,13 @@ RECORD_PERIOD: Final = timedelta(days=14)
 """How long before voting begins the roll of a vote about an office is taken (its record date)."""
 
 
-class VoterHistoryRow(Model, table=True):
+class VoterHistory(Model, table=True):
     """The state of a membership immediately before it changed at `changed_at`."""
 
     __tablename__ = "voter_history"
 
     id: int | None = Field(default=None, primary_key=True)
-    seat_id: int = personal_column(
+    membership_id: int = personal_column(
         Text("recent changes to your membership"), foreign_key="membership.id", index=True
     )
     changed_at: datetime = datetime_column()
@@ -31,18 +31,18 @@ class VoterHistoryRow(Model, table=True):
     affiliation: str = personal_column()
 
 
-VOTER_HISTORY = table(VoterHistoryRow)
+VOTER_HISTORY = get_table(VoterHistory)
 
 
-def has_vote(seat: sa.FromClause) -> sa.ColumnElement[bool]:
+def has_vote(membership: sa.FromClause) -> sa.ColumnElement[bool]:
     """Return the condition that a membership carries a vote."""
-    return seat.c.can_vote & ~seat.c.pending & (seat.c.role != Role.OBSERVER)
+    return membership.c.can_vote & ~membership.c.pending & (membership.c.role != Role.OBSERVER)
 
 
-def save_state(session: Session, seat_id: int, now: datetime) -> None:
+def save_state(session: Session, membership_id: int, now: datetime) -> None:
     """Save the current state of a membership that is about to change."""
-    is_expired = col(VoterHistoryRow.changed_at) < now - RECORD_PERIOD
-    session.exec(sa.delete(VoterHistoryRow).where(col(VoterHistoryRow.seat_id) == seat_id, is_expired))
+    is_expired = col(VoterHistory.changed_at) < now - RECORD_PERIOD
+    session.exec(sa.delete(VoterHistory).where(col(VoterHistory.membership_id) == membership_id, is_expired))
     state = {
         "membership_id": MEMBERSHIP.c.id,
         "changed_at": sa.literal(now, UtcDateTime),
@@ -50,5 +50,5 @@ def save_state(session: Session, seat_id: int, now: datetime) -> None:
         "stakeholder_id": MEMBERSHIP.c.stakeholder_id,
         "affiliation": MEMBERSHIP.c.affiliation,
     }
-    query = sa.select(*state.values()).where(MEMBERSHIP.c.id == seat_id)
+    query = sa.select(*state.values()).where(MEMBERSHIP.c.id == membership_id)
     session.exec(sa.insert(VOTER_HISTORY).from_select(list(state), query, include_defaults=False))

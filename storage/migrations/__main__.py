@@ -27,20 +27,20 @@ from alembic.operations.ops import (
 )
 from sqlalchemy.dialects.sqlite.base import SQLiteDialect
 
-from storage.db.base import ALWAYS
-from storage.db.database import Database, head_version
-from storage.db.migrate import configured, upgrade
+from storage.db.base import EPOCH
+from storage.db.database import Database, get_head_version
+from storage.db.migrate import make_alembic_config, upgrade_schema
 
 
 def main(message: str) -> None:
     """Write a migration with the next number and this message."""
-    number = f"{int(head_version()) + 1:04}"
+    number = f"{int(get_head_version()) + 1:04}"
     with tempfile.TemporaryDirectory() as folder:
         database = Database(f"sqlite:///{Path(folder) / 'migrated.db'}")
-        upgrade(database)
+        upgrade_schema(database)
         with database.begin_schema_change() as connection:
             command.revision(
-                configured(connection),
+                make_alembic_config(connection),
                 message,
                 autogenerate=True,
                 rev_id=number,
@@ -53,10 +53,10 @@ def _fill_new_columns(_context: object, _revision: object, scripts: list[Migrati
     for script in scripts:
         changes = script.upgrade_ops
         assert changes is not None
-        changes.ops = [step for operation in changes.ops for step in _in_two_steps(operation)]
+        changes.ops = [step for operation in changes.ops for step in _add_temporary_defaults(operation)]
 
 
-def _in_two_steps(change: MigrateOperation) -> Iterator[MigrateOperation]:
+def _add_temporary_defaults(change: MigrateOperation) -> Iterator[MigrateOperation]:
     yield change
     if not isinstance(change, ModifyTableOps):
         return
@@ -67,7 +67,7 @@ def _in_two_steps(change: MigrateOperation) -> Iterator[MigrateOperation]:
             and not operation.column.nullable
             and operation.column.server_default is None
         ):
-            operation.column.server_default = sa.DefaultClause(_default(operation.column, change))
+            operation.column.server_default = sa.DefaultClause(_get_default(operation.column, change))
             cleanup.append(
                 AlterColumnOp(operation.table_name, operation.column.name, modify_server_default=None)
             )
@@ -75,10 +75,10 @@ def _in_two_steps(change: MigrateOperation) -> Iterator[MigrateOperation]:
         yield ModifyTableOps(change.table_name, cleanup)
 
 
-_EMPTY: Mapping[type, Any] = {str: "", int: 0, float: 0.0, bool: False, datetime: ALWAYS}
+_EMPTY_VALUES: Mapping[type, Any] = {str: "", int: 0, float: 0.0, bool: False, datetime: EPOCH}
 
 
-def _default(column: sa.Column[Any], change: ModifyTableOps) -> str | sa.TextClause:
+def _get_default(column: sa.Column[Any], change: ModifyTableOps) -> str | sa.TextClause:
     """Return the model's default for a column, or else the empty value of its type."""
     name = f"{change.table_name}.{column.name}"
     keys = [operation for operation in change.ops if isinstance(operation, CreateForeignKeyOp)]
@@ -88,7 +88,7 @@ def _default(column: sa.Column[Any], change: ModifyTableOps) -> str | sa.TextCla
     value = default.arg if isinstance(default, sa.ColumnDefault) and default.is_scalar else None
     if value is None:
         stored_type = column.type.impl_instance if isinstance(column.type, sa.TypeDecorator) else column.type
-        value = _EMPTY.get(stored_type.python_type)
+        value = _EMPTY_VALUES.get(stored_type.python_type)
     if value is None:
         sys.exit(f"{name}: older rows need a value. Give it a default in the model.")
     if isinstance(value, bool | int | float):

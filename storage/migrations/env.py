@@ -8,23 +8,23 @@ from alembic import context
 from alembic.autogenerate.api import AutogenContext
 from sqlmodel import AutoString, UTCDateTime
 
-from storage.db.base import Strings, UtcDateTime
-from storage.db.registry import metadata, share_conditions
+from storage.db.base import StringTuple, UtcDateTime
+from storage.db.registry import copy_index_conditions, metadata
 
 
-def written(kind: str, item: Any, _context: AutogenContext) -> str | Literal[False]:
+def render_type(kind: str, item: Any, _context: AutogenContext) -> str | Literal[False]:
     """Render a custom column type for a new migration, or return False to let Alembic render it."""
     if kind == "type" and isinstance(item, AutoString):
         return "sa.String()"
     # SQLModel's UTCDateTime is the type of a plain `datetime` field.
     if kind == "type" and isinstance(item, UtcDateTime | UTCDateTime):
         return "UtcDateTime()"
-    if kind == "type" and isinstance(item, Strings):
+    if kind == "type" and isinstance(item, StringTuple):
         return "sa.Text()"
     return False
 
 
-def default_changed(
+def compare_server_default(
     _context: object,
     _column: object,
     _model: object,
@@ -36,14 +36,14 @@ def default_changed(
     return False if (inspected, declared) == ("('')", "") else None
 
 
-share_conditions()
+copy_index_conditions()
 context.configure(
     connection=context.config.attributes["connection"],
     target_metadata=metadata,
-    render_item=written,
+    render_item=render_type,
     # SQLite cannot alter a column, so its table is rebuilt.
     render_as_batch=True,
-    compare_server_default=default_changed,
+    compare_server_default=compare_server_default,
 )
 with context.begin_transaction():
     context.run_migrations()

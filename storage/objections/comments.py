@@ -19,20 +19,20 @@ from storage.objections.objections import (
     Objection,
     ObjectionRow,
     ObjectionStatus,
-    consultations,
     is_about,
+    select_public_comment_ids,
 )
-from storage.polls.polls import COMMENTS, IS_WHOLE, POLL, QUESTION
+from storage.polls.polls import IS_TOP_LEVEL, POLL, PUBLIC_COMMENT_METHOD, QUESTION
 
 GOOD, CHANGES, NOT_GOOD = "good", "changes", "not-good"
 """The opinions of the text that a comment can give."""
 
 
-class Heard(NamedTuple):
+class CommentCounts(NamedTuple):
     """The number of comments on a text, in total and by opinion."""
 
     comments: int
-    waiting: int
+    unanswered: int
     good: int
     changes: int
     not_good: int
@@ -40,102 +40,108 @@ class Heard(NamedTuple):
     @property
     def answered(self) -> int:
         """The number of comments that have a response."""
-        return self.comments - self.waiting
+        return self.comments - self.unanswered
 
 
-_GONE = ObjectionStatus.WITHDRAWN, ObjectionStatus.HIDDEN
+_REMOVED_STATUSES = ObjectionStatus.WITHDRAWN, ObjectionStatus.HIDDEN
 _IS_COMMENT = OBJECTION.c.kind == COMMENT_KIND
-_ARE_COMMENTS = _IS_COMMENT, OBJECTION.c.state.not_in(_GONE)
-_about = POLL.alias("commented_poll")
-_IS_CANCELLED = sa.exists().where(_about.c.id == OBJECTION.c.poll_id, _about.c.state == "withdrawn")
-WAITS = (OBJECTION.c.state == ObjectionStatus.OPEN) & (OBJECTION.c.answer_seq == 0) & ~_IS_CANCELLED
+_ARE_COMMENTS = _IS_COMMENT, OBJECTION.c.state.not_in(_REMOVED_STATUSES)
+_COMMENTED_POLL = POLL.alias("commented_poll")
+_IS_CANCELLED = sa.exists().where(
+    _COMMENTED_POLL.c.id == OBJECTION.c.poll_id, _COMMENTED_POLL.c.state == "withdrawn"
+)
+AWAITS_RESPONSE = (
+    (OBJECTION.c.state == ObjectionStatus.OPEN) & (OBJECTION.c.response_seq == 0) & ~_IS_CANCELLED
+)
 """The condition that a comment awaits a response. Comments on a cancelled item cannot be answered."""
 
 
-def _count_where(are: sa.ColumnElement[bool]) -> sa.ColumnElement[int]:
-    return sa.func.coalesce(sa.func.sum(sa.case((are, 1), else_=0)), 0)
+def _count_where(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[int]:
+    return sa.func.coalesce(sa.func.sum(sa.case((condition, 1), else_=0)), 0)
 
 
-_opinions = (_count_where(OBJECTION.c.opinion == opinion) for opinion in (GOOD, CHANGES, NOT_GOOD))
-_HEARD = sa.select(sa.func.count(), _count_where(WAITS), *_opinions).where(*_ARE_COMMENTS, ~_IS_CANCELLED)
+_OPINION_COUNTS = (_count_where(OBJECTION.c.opinion == opinion) for opinion in (GOOD, CHANGES, NOT_GOOD))
+_COUNTS = sa.select(sa.func.count(), _count_where(AWAITS_RESPONSE), *_OPINION_COUNTS).where(
+    *_ARE_COMMENTS, ~_IS_CANCELLED
+)
 
 
-_HEARD_ON_POLL = _HEARD.where(is_about(sa.bindparam("poll_id")))
+_COUNTS_FOR_POLL = _COUNTS.where(is_about(sa.bindparam("poll_id")))
 
 
-def heard(session: Session, poll_id: int) -> Heard:
+def count_comments(session: Session, poll_id: int) -> CommentCounts:
     """Count the comments on a poll and its items."""
-    return Heard(*session.exec(_HEARD_ON_POLL, params={"poll_id": poll_id}).one())
+    return CommentCounts(*session.exec(_COUNTS_FOR_POLL, params={"poll_id": poll_id}).one())
 
 
 _GROUP_ID = sa.bindparam("group_id", type_=sa.Integer)
-_comment = OBJECTION.alias("comment")
+_COMMENT = OBJECTION.alias("comment")
 _HAS_UNANSWERED = sa.exists().where(
-    _comment.c.poll_id == POLL.c.id, _comment.c.state == ObjectionStatus.OPEN, _comment.c.answer_seq == 0
+    _COMMENT.c.poll_id == POLL.c.id, _COMMENT.c.state == ObjectionStatus.OPEN, _COMMENT.c.response_seq == 0
 )
 _RUNNING = sa.select(POLL.c.id).where(
     POLL.c.group_id == _GROUP_ID,
-    POLL.c.method == COMMENTS,
+    POLL.c.method == PUBLIC_COMMENT_METHOD,
     (POLL.c.state == "open") | ((POLL.c.state == "closed") & _HAS_UNANSWERED),
 )
-_HEARD_IN_GROUP = _HEARD.where(OBJECTION.c.group_id == _GROUP_ID, OBJECTION.c.poll_id.in_(_RUNNING))
+_COUNTS_FOR_GROUP = _COUNTS.where(OBJECTION.c.group_id == _GROUP_ID, OBJECTION.c.poll_id.in_(_RUNNING))
 
 
-def in_group(session: Session, group_id: int) -> Heard:
+def count_group_comments(session: Session, group_id: int) -> CommentCounts:
     """Count the comments in a group's public comment polls that are open or still have unanswered comments."""
-    return Heard(*session.exec(_HEARD_IN_GROUP, params={"group_id": group_id}).one())
+    return CommentCounts(*session.exec(_COUNTS_FOR_GROUP, params={"group_id": group_id}).one())
 
 
-def newest(session: Session, poll_id: int, most: int, skip: int = 0) -> list[Objection]:
+def list_newest(session: Session, poll_id: int, limit: int, offset: int = 0) -> list[Objection]:
     """List the comments on a poll, newest first."""
     query = OBJECTIONS.where(is_about(poll_id), *_ARE_COMMENTS)
-    statement = query.order_by(OBJECTION.c.number.desc()).limit(most).offset(skip)
+    statement = query.order_by(OBJECTION.c.number.desc()).limit(limit).offset(offset)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
-def in_order(session: Session, poll_id: int, most: int, skip: int) -> list[Objection]:
+def list_by_item(session: Session, poll_id: int, limit: int, offset: int) -> list[Objection]:
     """List the comments that `count_comments` counts, item by item, oldest first."""
     query = OBJECTIONS.where(is_about(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED)
-    statement = query.order_by(OBJECTION.c.poll_id, OBJECTION.c.number).limit(most).offset(skip)
+    statement = query.order_by(OBJECTION.c.poll_id, OBJECTION.c.number).limit(limit).offset(offset)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
-def changing(session: Session, poll_id: int) -> int:
+def count_accepted(session: Session, poll_id: int) -> int:
     """Count the comments whose published response changes the text."""
     changes = OBJECTION.c.resolution == "changes", OBJECTION.c.state != ObjectionStatus.HELD
     query = sa.select(sa.func.count()).where(is_about(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED, *changes)
     return session.scalars(query).one()
 
 
-def without_answer(session: Session, poll_id: int, most: int) -> list[Objection]:
+def list_unanswered(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the unanswered comments, confirmed ones first and then oldest first."""
-    query = OBJECTIONS.where(is_about(poll_id), _IS_COMMENT, WAITS)
-    statement = query.order_by(OBJECTION.c.unconfirmed, OBJECTION.c.number).limit(most)
+    query = OBJECTIONS.where(is_about(poll_id), _IS_COMMENT, AWAITS_RESPONSE)
+    statement = query.order_by(OBJECTION.c.unconfirmed, OBJECTION.c.number).limit(limit)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
-def waiting(session: Session, poll_id: int, unconfirmed: bool = False) -> int:
+def count_unanswered(session: Session, poll_id: int, unconfirmed: bool = False) -> int:
     """Count the confirmed comments that await a response, or the unconfirmed ones.
 
     Anyone can forge an unconfirmed comment, so only confirmed ones hold up the next stage.
     """
     kind = OBJECTION.c.unconfirmed == unconfirmed
-    query = sa.select(sa.func.count()).where(is_about(poll_id), _IS_COMMENT, WAITS, kind)
+    query = sa.select(sa.func.count()).where(is_about(poll_id), _IS_COMMENT, AWAITS_RESPONSE, kind)
     return session.scalars(query).one()
 
 
-def that_changed(session: Session, poll_id: int, most: int) -> list[Objection]:
+def list_accepted(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the comments on exactly this poll or item whose response changes the text."""
     changes = OBJECTION.c.resolution == "changes"
     query = OBJECTIONS.where(OBJECTION.c.poll_id == poll_id, *_ARE_COMMENTS, changes)
-    statement = query.order_by(OBJECTION.c.number).limit(most)
+    statement = query.order_by(OBJECTION.c.number).limit(limit)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
 # Queries for the inbox
 
 
-class WaitingText(NamedTuple):
+class UnansweredPoll(NamedTuple):
     """A public comment poll with the number of comments that await a response."""
 
     poll_id: int
@@ -144,33 +150,35 @@ class WaitingText(NamedTuple):
     group_id: int
     question: str
     closes_at: datetime
-    waiting: int
+    unanswered: int
 
 
-_TEXT = POLL.c.id, POLL.c.key, POLL.c.number, POLL.c.group_id, QUESTION, POLL.c.closes_at
-_part = POLL.alias("item")
-_TEXTS = (
-    sa.select(*_TEXT, sa.func.count())
-    .join(_part, (_part.c.id == POLL.c.id) | (_part.c.part_of == POLL.c.id))
-    .join(OBJECTION, OBJECTION.c.poll_id == _part.c.id)
+_POLL_COLUMNS = POLL.c.id, POLL.c.key, POLL.c.number, POLL.c.group_id, QUESTION, POLL.c.closes_at
+_ITEM = POLL.alias("item")
+_UNANSWERED_POLLS = (
+    sa.select(*_POLL_COLUMNS, sa.func.count())
+    .join(_ITEM, (_ITEM.c.id == POLL.c.id) | (_ITEM.c.parent_id == POLL.c.id))
+    .join(OBJECTION, OBJECTION.c.poll_id == _ITEM.c.id)
     .where(
-        POLL.c.method == COMMENTS,
+        POLL.c.method == PUBLIC_COMMENT_METHOD,
         POLL.c.state != "withdrawn",
-        IS_WHOLE,
+        IS_TOP_LEVEL,
         _IS_COMMENT,
-        WAITS,
+        AWAITS_RESPONSE,
     )
-    .group_by(*_TEXT)
+    .group_by(*_POLL_COLUMNS)
     .order_by(POLL.c.closes_at, POLL.c.id)
 )
 
 
-_asked = POLL.alias("selected")
+_SELECTED = POLL.alias("selected")
 
 
-def _is_text_of(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
+def _is_poll_or_parent(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
     """Build the condition that a poll is among the selected ones, or has an item that is."""
-    parent_ids = sa.select(sa.func.coalesce(_asked.c.part_of, _asked.c.id)).where(_asked.c.id.in_(poll_ids))
+    parent_ids = sa.select(sa.func.coalesce(_SELECTED.c.parent_id, _SELECTED.c.id)).where(
+        _SELECTED.c.id.in_(poll_ids)
+    )
     return POLL.c.id.in_(parent_ids)
 
 
@@ -178,38 +186,39 @@ _IS_RESPONDER = sa.exists().where(
     MEMBERSHIP.c.group_id == POLL.c.group_id,
     MEMBERSHIP.c.person_id == sa.bindparam("person_id"),
     IS_ACTIVE,
-    (MEMBERSHIP.c.number == POLL.c.opener) | IS_FACILITATOR,
+    (MEMBERSHIP.c.number == POLL.c.proposer) | IS_FACILITATOR,
 )
-_TO_ANSWER = _TEXTS.where(
-    _is_text_of(consultations(sa.bindparam("person_id"), ObjectionStatus.OPEN)), _IS_RESPONDER
+_TO_ANSWER = _UNANSWERED_POLLS.where(
+    _is_poll_or_parent(select_public_comment_ids(sa.bindparam("person_id"), ObjectionStatus.OPEN)),
+    _IS_RESPONDER,
 ).limit(sa.bindparam("limit"))
 
 
-def to_answer(session: Session, person_id: int, most: int) -> list[WaitingText]:
+def list_polls_to_answer(session: Session, person_id: int, limit: int) -> list[UnansweredPoll]:
     """List the polls with unanswered comments that a person proposed or facilitates, in all their groups."""
-    rows = session.exec(_TO_ANSWER, params={"person_id": person_id, "limit": most}).all()
-    return [WaitingText(*row) for row in rows]
+    rows = session.exec(_TO_ANSWER, params={"person_id": person_id, "limit": limit}).all()
+    return [UnansweredPoll(*row) for row in rows]
 
 
-_WITH_OPEN_COMMENTS = sa.select(_comment.c.poll_id).where(
-    _comment.c.group_id == _GROUP_ID,
-    _comment.c.was_asked_for == sa.true(),
-    _comment.c.state == ObjectionStatus.OPEN,
+_WITH_OPEN_COMMENTS = sa.select(_COMMENT.c.poll_id).where(
+    _COMMENT.c.group_id == _GROUP_ID,
+    _COMMENT.c.is_public_comment == sa.true(),
+    _COMMENT.c.state == ObjectionStatus.OPEN,
 )
-_OF_GROUP = _TEXTS.where(_is_text_of(_WITH_OPEN_COMMENTS))
+_OF_GROUP = _UNANSWERED_POLLS.where(_is_poll_or_parent(_WITH_OPEN_COMMENTS))
 
 
-def of_group(session: Session, group_id: int) -> list[WaitingText]:
+def list_unanswered_polls(session: Session, group_id: int) -> list[UnansweredPoll]:
     """List a group's public comment polls that have unanswered comments."""
-    return [WaitingText(*row) for row in session.exec(_OF_GROUP, params={"group_id": group_id}).all()]
+    return [UnansweredPoll(*row) for row in session.exec(_OF_GROUP, params={"group_id": group_id}).all()]
 
 
-def authors(session: Session, poll_id: int, answer_seq: int) -> list[int]:
+def list_answered_author_ids(session: Session, poll_id: int, response_seq: int) -> list[int]:
     """List the person ids of the authors whose comments received the response in the audit entry `response_seq`."""
-    return _list_authors(session, poll_id, OBJECTION.c.answer_seq == answer_seq)
+    return _list_authors(session, poll_id, OBJECTION.c.response_seq == response_seq)
 
 
-def held_back_from(session: Session, poll_id: int) -> list[int]:
+def list_withheld_author_ids(session: Session, poll_id: int) -> list[int]:
     """List the person ids of the authors whose responses are being withheld."""
     return _list_authors(session, poll_id, OBJECTION.c.state == ObjectionStatus.HELD)
 
@@ -229,36 +238,38 @@ def _match_identical(poll_id: int, objection_id: int, text: str) -> sa.ColumnEle
     """Build the condition for a comment and all unanswered comments with the same text."""
     matches = OBJECTION.c.id == objection_id
     if text:  # Erased texts are all empty, but they were not identical.
-        matches |= (personal_text_column(OBJECTION.c.group_id, OBJECTION.c.text_seq, "text") == text) & WAITS
+        matches |= (
+            personal_text_column(OBJECTION.c.group_id, OBJECTION.c.text_seq, "text") == text
+        ) & AWAITS_RESPONSE
     return (OBJECTION.c.poll_id == poll_id) & _IS_COMMENT & matches
 
 
-def answer(
+def respond_to_identical(
     session: Session,
     poll_id: int,
     objection_id: int,
     text: str,
     state: str,
     resolution: str,
-    answered_by: int,
-    answer_seq: int,
+    responded_by: int,
+    response_seq: int,
 ) -> int:
     """Give one response to a comment and all unanswered ones with the same text, and return their number."""
     query = (
         sa.update(ObjectionRow)
         .where(_match_identical(poll_id, objection_id, text))
-        .values(state=state, resolution=resolution, responded_by=answered_by, response_seq=answer_seq)
+        .values(state=state, resolution=resolution, responded_by=responded_by, response_seq=response_seq)
     )
     return len(session.exec(query.returning(col(ObjectionRow.id))).all())
 
 
-def release(session: Session, poll_id: int) -> None:
+def publish_responses(session: Session, poll_id: int) -> None:
     """Publish the responses that were being withheld."""
     held = is_about(poll_id), col(ObjectionRow.state) == ObjectionStatus.HELD
     session.exec(sa.update(ObjectionRow).where(*held).values(state=ObjectionStatus.ANSWERED))
 
 
-def states_of_alike(
+def list_identical_statuses(
     session: Session, poll_id: int, objection_id: int, text: str
 ) -> list[tuple[int, ObjectionStatus]]:
     """List the id and status of each comment that `hide_identical` would hide."""
@@ -266,7 +277,9 @@ def states_of_alike(
     return [(comment_id, state) for comment_id, state in session.exec(query).all()]
 
 
-def hide(session: Session, poll_id: int, objection_id: int, text: str, ruled_by: int, ruling_seq: int) -> int:
+def hide_identical(
+    session: Session, poll_id: int, objection_id: int, text: str, ruled_by: int, ruling_seq: int
+) -> int:
     """Hide a comment and all unanswered ones with the same text, and return their number."""
     query = (
         sa.update(ObjectionRow)
@@ -281,10 +294,10 @@ class HiddenComments(NamedTuple):
 
     comments: int
     name: str
-    why: str
+    reason: str
 
 
-def hidden(session: Session, poll_id: int) -> list[HiddenComments]:
+def list_hidden(session: Session, poll_id: int) -> list[HiddenComments]:
     """List the rulings that hid comments on a poll, oldest first."""
     ruling = OBJECTION.c.group_id, OBJECTION.c.ruled_by, OBJECTION.c.ruling_seq
     reason = personal_text_column(OBJECTION.c.group_id, OBJECTION.c.ruling_seq, "ruling")

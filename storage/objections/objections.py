@@ -20,17 +20,17 @@ from storage.db.base import (
     ReadModel,
     StoredText,
     datetime_column,
-    enum,
+    enum_column,
+    format_short_id,
+    get_table,
     personal_column,
-    short_id,
-    table,
 )
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, in_own_groups, is_in_own_group
-from storage.members.memberships import name_column, seat_of
-from storage.polls.pending_outcomes import AWAITED
-from storage.polls.polls import COMMENTS, POLL, QUESTION
+from storage.groups.tables import IS_ACTIVE, IS_FACILITATOR, MEMBERSHIP, is_in_own_group, select_in_own_groups
+from storage.members.memberships import name_column, select_latest_membership_id
+from storage.polls.pending_outcomes import PENDING_OUTCOME
+from storage.polls.polls import POLL, PUBLIC_COMMENT_METHOD, QUESTION
 from storage.polls.translations import TranslatedText
 
 OBJECTION_KIND, COMMENT_KIND = "objection", "comment"
@@ -52,7 +52,7 @@ class ObjectionStatus(StrEnum):
     """It is a comment that a facilitator has hidden."""
 
 
-_LIVE = (ObjectionStatus.OPEN, ObjectionStatus.ANSWERED)
+_UNRESOLVED = (ObjectionStatus.OPEN, ObjectionStatus.ANSWERED)
 """The statuses in which an objection can block a poll. A response alone does not resolve it."""
 
 
@@ -69,7 +69,7 @@ class ObjectionBase(Model):
     poll_id: int = Field(foreign_key="poll.id")
     number: int
     kind: StoredText
-    state: ObjectionStatus = enum(ObjectionStatus, default=ObjectionStatus.OPEN)
+    state: ObjectionStatus = enum_column(ObjectionStatus, default=ObjectionStatus.OPEN)
     raised_by: int = personal_column(Text("objections and comments"), kept=True)
     raised_at: datetime = datetime_column()
     stakeholder: StoredText
@@ -78,19 +78,19 @@ class ObjectionBase(Model):
     """The audit entry that holds its text and what would resolve it."""
     resolution: StoredText = ""
     """Whether the response changes the proposal."""
-    answered_by: int = personal_column(kept=True, default=0)
-    answer_seq: int = 0
+    responded_by: int = personal_column(kept=True, default=0)
+    response_seq: int = 0
     ruled_by: int = personal_column(kept=True, default=0)
     ruling_seq: int = 0
-    nameless: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
+    is_anonymous: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether it is anonymous. The author then has a separate participant number, linked to them in the vault."""
     opinion: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The author's opinion of the text, if a comment gives one."""
-    heard_at: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    list_post: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The mailing list post that a comment replied to. The response is sent there as well."""
     unconfirmed: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether it came by email, whose sender anyone can forge. A person may have several such comments."""
-    was_asked_for: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
+    is_public_comment: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether the poll is a public comment. This repeats its method, so that an index finds unanswered comments."""
 
 
@@ -120,72 +120,72 @@ class Objection(ObjectionBase, ReadModel):
     name: str
     is_guest: bool
     text: str
-    resolve: str
+    remedy: str
     """What would resolve it, according to its author."""
-    organisation: str
+    organization: str
     """The organisation that a guest says they speak for."""
-    answerer: str
-    answer: str
-    ruler: str
+    responder_name: str
+    response: str
+    ruled_by_name: str
     ruling: str
     poll_key: str
     poll_number: int
-    poll_part: str
+    poll_item_number: str
     poll_state: str
     poll_method: str
     is_check_in: bool
     question: TranslatedText
-    asked_by: int
+    proposer: int
     """The participant who proposed the poll."""
-    asked_at: datetime
+    poll_opened_at: datetime
     closes_at: datetime
 
     @property
-    def short(self) -> str:
+    def short_id(self) -> str:
         """The id that people type."""
         return f"O-{self.number}"
 
     @property
-    def poll(self) -> str:
+    def poll_short_id(self) -> str:
         """The short id of its poll."""
-        return short_id("P", self.poll_number, self.poll_part)
+        return format_short_id("P", self.poll_number, self.poll_item_number)
 
     @property
     def is_open(self) -> bool:
         """Whether it can stop the poll. A comment never does."""
-        return self.kind == OBJECTION_KIND and self.state in _LIVE
+        return self.kind == OBJECTION_KIND and self.state in _UNRESOLVED
 
     @property
     def outlives_poll(self) -> bool:
         """Whether it needs a response although its poll has closed."""
-        return self.was_asked_for and self.poll_state == "closed"
+        return self.is_public_comment and self.poll_state == "closed"
 
     @property
-    def kept(self) -> bool:
+    def is_maintained(self) -> bool:
         """Whether it was answered, and that did not resolve it."""
-        return self.state == ObjectionStatus.OPEN and self.answer_seq != 0
+        return self.state == ObjectionStatus.OPEN and self.response_seq != 0
 
 
-class SignerRow(Model, table=True):
+class ObjectionSupporterRow(Model, table=True):
     """A participant's present or withdrawn support for an objection."""
 
     __tablename__ = "objection_supporter"
 
     objection_id: int = Field(foreign_key="objection.id", primary_key=True)
     participant: int = personal_column(Text("objections that you support"), kept=True, primary_key=True)
-    gone: bool = False
+    is_withdrawn: bool = False
 
 
-OBJECTION, SIGNER = table(ObjectionRow), table(SignerRow)
+OBJECTION, OBJECTION_SUPPORTER = get_table(ObjectionRow), get_table(ObjectionSupporterRow)
 
 
-class Supporter(NamedTuple):
+class ObjectionSupporter(NamedTuple):
     """A present or former supporter of an objection."""
 
     objection_id: int
     participant: int
     name: str
-    gone: bool
+    is_withdrawn: bool
 
 
 @frozen
@@ -193,13 +193,13 @@ class PollObjections:
     """The objections to a poll, without comments."""
 
     objections: tuple[Objection, ...] = ()
-    supporters: tuple[Supporter, ...] = ()
+    supporters: tuple[ObjectionSupporter, ...] = ()
     """Those who support one now."""
 
-    def _in(self, *states: ObjectionStatus) -> tuple[Objection, ...]:
+    def _with_status(self, *states: ObjectionStatus) -> tuple[Objection, ...]:
         return tuple(objection for objection in self.objections if objection.state in states)
 
-    def of(self, poll_id: int) -> "PollObjections":
+    def filter_by_item(self, poll_id: int) -> "PollObjections":
         """Return only the objections to one item of a multipart poll."""
         own = tuple(objection for objection in self.objections if objection.poll_id == poll_id)
         ids = {objection.id for objection in own}
@@ -208,104 +208,107 @@ class PollObjections:
         )
 
     @property
-    def parts(self) -> frozenset[str]:
+    def blocked_items(self) -> frozenset[str]:
         """The numbers of the items that have an open objection."""
-        return frozenset(objection.poll_part for objection in self._in(*_LIVE))
+        return frozenset(objection.poll_item_number for objection in self._with_status(*_UNRESOLVED))
 
     @property
-    def standing(self) -> tuple[str, ...]:
+    def open_ids(self) -> tuple[str, ...]:
         """The short ids of those that are open, answered or not."""
-        return tuple(objection.short for objection in self._in(*_LIVE))
+        return tuple(objection.short_id for objection in self._with_status(*_UNRESOLVED))
 
     @property
-    def latest(self) -> Objection | None:
+    def latest_open(self) -> Objection | None:
         """The newest open objection, or None."""
-        return max(self._in(*_LIVE), key=lambda objection: objection.number, default=None)
+        return max(self._with_status(*_UNRESOLVED), key=lambda objection: objection.number, default=None)
 
     @property
-    def holders(self) -> frozenset[int]:
+    def objectors(self) -> frozenset[int]:
         """The participants who raised or support an open objection. They never count as in favour."""
-        live = {objection.id: objection.raised_by for objection in self._in(*_LIVE)}
+        live = {objection.id: objection.raised_by for objection in self._with_status(*_UNRESOLVED)}
         return frozenset(live.values()).union(
             supporter.participant for supporter in self.supporters if supporter.objection_id in live
         )
 
     @property
-    def unanswered(self) -> tuple[str, ...]:
+    def unanswered_ids(self) -> tuple[str, ...]:
         """The short ids of those that have no response."""
         return tuple(
-            objection.short for objection in self._in(ObjectionStatus.OPEN) if not objection.answer_seq
+            objection.short_id
+            for objection in self._with_status(ObjectionStatus.OPEN)
+            if not objection.response_seq
         )
 
     @property
-    def settled(self) -> tuple[str, ...]:
+    def settled_ids(self) -> tuple[str, ...]:
         """The short ids of those that were resolved, withdrawn or overruled."""
         return tuple(
-            objection.short
-            for objection in self._in(
+            objection.short_id
+            for objection in self._with_status(
                 ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN, ObjectionStatus.OVERRULED
             )
         )
 
     @property
-    def resolved(self) -> int:
+    def resolved_count(self) -> int:
         """The number of objections that their authors have declared resolved."""
-        return len(self._in(ObjectionStatus.RESOLVED))
+        return len(self._with_status(ObjectionStatus.RESOLVED))
 
     @property
-    def overruled(self) -> tuple[str, ...]:
+    def overruled_ids(self) -> tuple[str, ...]:
         """The short ids of those that a facilitator overruled. Their authors may still oppose the proposal."""
-        return tuple(objection.short for objection in self._in(ObjectionStatus.OVERRULED))
+        return tuple(objection.short_id for objection in self._with_status(ObjectionStatus.OVERRULED))
 
     @property
-    def ballots(self) -> frozenset[int]:
+    def authors(self) -> frozenset[int]:
         """The participants who raised an objection, whether or not it is open."""
         return frozenset(objection.raised_by for objection in self.objections)
 
     @property
-    def content(self) -> frozenset[int]:
+    def satisfied_authors(self) -> frozenset[int]:
         """The participants whose objection was resolved or withdrawn. Their ballot may still object."""
         return frozenset(
-            objection.raised_by for objection in self._in(ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
+            objection.raised_by
+            for objection in self._with_status(ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
         )
 
 
-def _words(seq: sa.ColumnElement[Any], field: str) -> sa.ColumnElement[str]:
+def _text_column(seq: sa.ColumnElement[Any], field: str) -> sa.ColumnElement[str]:
     return personal_text_column(OBJECTION.c.group_id, seq, field)
 
 
-_author = MEMBERSHIP.alias("author")
+_AUTHOR = MEMBERSHIP.alias("author")
 _BY_GUEST = sa.exists().where(
-    _author.c.id == seat_of(OBJECTION.c.group_id, OBJECTION.c.raised_by),
-    _author.c.arrival == JoinMethod.GUEST.value,
+    _AUTHOR.c.id == select_latest_membership_id(OBJECTION.c.group_id, OBJECTION.c.raised_by),
+    _AUTHOR.c.join_method == JoinMethod.GUEST.value,
 )
 OBJECTIONS = sa.select(
     OBJECTION,
     name_column(OBJECTION.c.group_id, OBJECTION.c.raised_by).label("name"),
     _BY_GUEST.label("is_guest"),
-    _words(OBJECTION.c.text_seq, "text").label("text"),
-    _words(OBJECTION.c.text_seq, "resolve").label("remedy"),
-    _words(OBJECTION.c.text_seq, "organisation").label("organization"),
-    name_column(OBJECTION.c.group_id, OBJECTION.c.answered_by).label("responder_name"),
-    _words(OBJECTION.c.answer_seq, "answer").label("response"),
+    _text_column(OBJECTION.c.text_seq, "text").label("text"),
+    _text_column(OBJECTION.c.text_seq, "resolve").label("remedy"),
+    _text_column(OBJECTION.c.text_seq, "organisation").label("organization"),
+    name_column(OBJECTION.c.group_id, OBJECTION.c.responded_by).label("responder_name"),
+    _text_column(OBJECTION.c.response_seq, "answer").label("response"),
     name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by).label("ruled_by_name"),
-    _words(OBJECTION.c.ruling_seq, "ruling").label("ruling"),
+    _text_column(OBJECTION.c.ruling_seq, "ruling").label("ruling"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
-    POLL.c.part.label("poll_item_number"),
+    POLL.c.item_number.label("poll_item_number"),
     POLL.c.state.label("poll_state"),
     POLL.c.method.label("poll_method"),
     POLL.c.is_check_in,
     QUESTION,
-    POLL.c.opener.label("proposer"),
+    POLL.c.proposer.label("proposer"),
     POLL.c.opens_at.label("poll_opened_at"),
     POLL.c.closes_at,
 ).join(POLL, POLL.c.id == OBJECTION.c.poll_id)
-_newest_first = OBJECTION.c.number.desc()
+_NEWEST_FIRST = OBJECTION.c.number.desc()
 _IS_OBJECTION = OBJECTION.c.kind == OBJECTION_KIND
 # Every vote runs this condition, and SQLAlchemy renders IN anew for each execution.
-IS_LIVE = _IS_OBJECTION & sa.or_(*(OBJECTION.c.state == objection for objection in _LIVE))
-SUPPORTS = (SIGNER.c.objection_id == OBJECTION.c.id) & ~SIGNER.c.gone
+IS_UNRESOLVED = _IS_OBJECTION & sa.or_(*(OBJECTION.c.state == objection for objection in _UNRESOLVED))
+SUPPORTS = (OBJECTION_SUPPORTER.c.objection_id == OBJECTION.c.id) & ~OBJECTION_SUPPORTER.c.is_withdrawn
 
 
 def _list_objections(
@@ -319,29 +322,29 @@ def _find_objection(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Obj
     return Objection.model_validate(row) if row else None
 
 
-def by_number(session: Session, group_id: int, number: int) -> Objection | None:
+def find_by_number(session: Session, group_id: int, number: int) -> Objection | None:
     """Return the group's objection or comment with this number, or None."""
     query = OBJECTIONS.where(OBJECTION.c.group_id == group_id, OBJECTION.c.number == number)
     return _find_objection(session, query)
 
 
-def by_key(session: Session, group_id: int, key: str) -> Objection | None:
+def find_by_key(session: Session, group_id: int, key: str) -> Objection | None:
     """Return the group's objection or comment with this key, or None."""
     query = OBJECTIONS.where(OBJECTION.c.group_id == group_id, OBJECTION.c.key == key)
     return _find_objection(session, query)
 
 
-def of_person(session: Session, poll_id: int, participant: int, kind: str) -> Objection | None:
+def find_by_author(session: Session, poll_id: int, participant: int, kind: str) -> Objection | None:
     """Return a participant's objection or confirmed comment on a poll, or None."""
     own = OBJECTION.c.raised_by == participant, OBJECTION.c.kind == kind, ~OBJECTION.c.unconfirmed
     query = OBJECTIONS.where(OBJECTION.c.poll_id == poll_id, *own)
     return _find_objection(session, query)
 
 
-def last_mailed(session: Session, poll_id: int, participant: int) -> Objection | None:
+def find_latest_unconfirmed(session: Session, poll_id: int, participant: int) -> Objection | None:
     """Return the latest unconfirmed comment on a poll that came from a participant's address, or None."""
     theirs = OBJECTION.c.poll_id == poll_id, OBJECTION.c.raised_by == participant, OBJECTION.c.unconfirmed
-    query = OBJECTIONS.where(*theirs, ~_IS_OBJECTION).order_by(_newest_first).limit(1)
+    query = OBJECTIONS.where(*theirs, ~_IS_OBJECTION).order_by(_NEWEST_FIRST).limit(1)
     return _find_objection(session, query)
 
 
@@ -350,7 +353,7 @@ _POLL_OR_ITEM = POLL.alias("poll_or_item")
 
 def is_about(poll_id: int | sa.BindParameter[int]) -> sa.ColumnElement[bool]:
     """Build the condition that an objection concerns a poll or one of its items."""
-    matches = (_POLL_OR_ITEM.c.id == poll_id) | (_POLL_OR_ITEM.c.part_of == poll_id)
+    matches = (_POLL_OR_ITEM.c.id == poll_id) | (_POLL_OR_ITEM.c.parent_id == poll_id)
     return OBJECTION.c.poll_id.in_(sa.select(_POLL_OR_ITEM.c.id).where(matches))
 
 
@@ -362,24 +365,33 @@ def list_for_poll(session: Session, poll_id: int) -> list[Objection]:
     return _list_objections(session, _OF_POLL, poll_id=poll_id)
 
 
-def newest(session: Session, group_id: int, most: int) -> list[Objection]:
+def list_newest(session: Session, group_id: int, limit: int) -> list[Objection]:
     """List a group's objections and comments, newest first."""
-    query = OBJECTIONS.where(OBJECTION.c.group_id == group_id).order_by(_newest_first).limit(most)
+    query = OBJECTIONS.where(OBJECTION.c.group_id == group_id).order_by(_NEWEST_FIRST).limit(limit)
     return _list_objections(session, query)
 
 
 _SUPPORTERS = (
-    sa.select(SIGNER.c.objection_id, SIGNER.c.participant, MEMBERSHIP.c.name, SIGNER.c.gone)
-    .join_from(SIGNER, OBJECTION, OBJECTION.c.id == SIGNER.c.objection_id)
-    .join(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(OBJECTION.c.group_id, SIGNER.c.participant))
+    sa.select(
+        OBJECTION_SUPPORTER.c.objection_id,
+        OBJECTION_SUPPORTER.c.participant,
+        MEMBERSHIP.c.name,
+        OBJECTION_SUPPORTER.c.is_withdrawn,
+    )
+    .join_from(OBJECTION_SUPPORTER, OBJECTION, OBJECTION.c.id == OBJECTION_SUPPORTER.c.objection_id)
+    .join(
+        MEMBERSHIP,
+        MEMBERSHIP.c.id
+        == select_latest_membership_id(OBJECTION.c.group_id, OBJECTION_SUPPORTER.c.participant),
+    )
     .where(is_about(sa.bindparam("poll_id")))
-    .order_by(MEMBERSHIP.c.folded, MEMBERSHIP.c.id)
+    .order_by(MEMBERSHIP.c.normalized_name, MEMBERSHIP.c.id)
 )
 
 
-def supporters(session: Session, poll_id: int) -> list[Supporter]:
+def list_supporters(session: Session, poll_id: int) -> list[ObjectionSupporter]:
     """List the present and former supporters of the objections to a poll, by name."""
-    return [Supporter(*row) for row in session.exec(_SUPPORTERS, params={"poll_id": poll_id}).all()]
+    return [ObjectionSupporter(*row) for row in session.exec(_SUPPORTERS, params={"poll_id": poll_id}).all()]
 
 
 def summarize_objections(session: Session, poll_id: int) -> PollObjections:
@@ -390,14 +402,16 @@ def summarize_objections(session: Session, poll_id: int) -> PollObjections:
         for objection in all_objections
         if objection.poll_id == poll_id or objection.poll_state != "withdrawn"
     )
-    all_supporters = supporters(session, poll_id) if objections else ()
-    return PollObjections(objections, tuple(supporter for supporter in all_supporters if not supporter.gone))
+    all_supporters = list_supporters(session, poll_id) if objections else ()
+    return PollObjections(
+        objections, tuple(supporter for supporter in all_supporters if not supporter.is_withdrawn)
+    )
 
 
-def live_with(session: Session, group_id: int, participant: int) -> list[Objection]:
+def list_unresolved_for_participant(session: Session, group_id: int, participant: int) -> list[Objection]:
     """List the unsettled objections and comments that a participant raised or supports in open polls."""
-    supported = sa.exists().where(SUPPORTS, SIGNER.c.participant == participant)
-    is_unresolved = OBJECTION.c.state.in_(_LIVE), POLL.c.state == "open"
+    supported = sa.exists().where(SUPPORTS, OBJECTION_SUPPORTER.c.participant == participant)
+    is_unresolved = OBJECTION.c.state.in_(_UNRESOLVED), POLL.c.state == "open"
     query = OBJECTIONS.where(OBJECTION.c.group_id == group_id, *is_unresolved)
     statement = query.where((OBJECTION.c.raised_by == participant) | supported).order_by(OBJECTION.c.id)
     return _list_objections(session, statement)
@@ -410,30 +424,30 @@ _LIMIT = sa.bindparam("limit", type_=sa.Integer)
 _BY_DEADLINE = POLL.c.closes_at, OBJECTION.c.id
 _TO_DECIDE = (
     (POLL.c.state == "open")
-    | sa.exists().where(AWAITED.c.poll_id == POLL.c.id)
-    | ((POLL.c.method == COMMENTS) & (POLL.c.state == "closed"))
+    | sa.exists().where(PENDING_OUTCOME.c.poll_id == POLL.c.id)
+    | ((POLL.c.method == PUBLIC_COMMENT_METHOD) & (POLL.c.state == "closed"))
 )
 """An objection is pending only until its poll has a result. Public comments need a response even after the close."""
 
 
-def consultations(person_id: sa.BindParameter[int], *states: ObjectionStatus) -> sa.Select[Any]:
+def select_public_comment_ids(person_id: sa.BindParameter[int], *states: ObjectionStatus) -> sa.Select[Any]:
     """Build a query for the ids of the public comment polls in a person's groups with comments in these states."""
     comment = OBJECTION.alias()
     conditions = (
-        comment.c.was_asked_for == sa.true(),
+        comment.c.is_public_comment == sa.true(),
         comment.c.state.in_(states),
     )
     return sa.select(comment.c.poll_id).where(is_in_own_group(comment, person_id), *conditions)
 
 
-_open_poll, _awaited = POLL.alias(), AWAITED.alias()
+_OPEN_POLL, _PENDING = POLL.alias(), PENDING_OUTCOME.alias()
 IS_UNDECIDED = OBJECTION.c.poll_id.in_(
     sa.union_all(
-        sa.select(_open_poll.c.id).where(
-            is_in_own_group(_open_poll, _PERSON_ID), _open_poll.c.state == "open"
+        sa.select(_OPEN_POLL.c.id).where(
+            is_in_own_group(_OPEN_POLL, _PERSON_ID), _OPEN_POLL.c.state == "open"
         ),
-        sa.select(_awaited.c.poll_id).where(is_in_own_group(_awaited, _PERSON_ID)),
-        consultations(_PERSON_ID, *_LIVE, ObjectionStatus.OVERRULED),
+        sa.select(_PENDING.c.poll_id).where(is_in_own_group(_PENDING, _PERSON_ID)),
+        select_public_comment_ids(_PERSON_ID, *_UNRESOLVED, ObjectionStatus.OVERRULED),
     )
 )
 """The condition that an objection in the groups of the parameter `person_id` may still need attention.
@@ -443,22 +457,24 @@ ever had.
 """
 
 
-WAITING = (
-    in_own_groups(POLL, POLL.c.state == "open").join(OBJECTION, OBJECTION.c.poll_id == POLL.c.id),
-    in_own_groups(AWAITED).join(OBJECTION, OBJECTION.c.poll_id == AWAITED.c.poll_id),
-    consultations(sa.bindparam("person", type_=sa.Integer), *_LIVE, ObjectionStatus.OVERRULED),
+INBOX_QUERIES = (
+    select_in_own_groups(POLL, POLL.c.state == "open").join(OBJECTION, OBJECTION.c.poll_id == POLL.c.id),
+    select_in_own_groups(PENDING_OUTCOME).join(OBJECTION, OBJECTION.c.poll_id == PENDING_OUTCOME.c.poll_id),
+    select_public_comment_ids(
+        sa.bindparam("person", type_=sa.Integer), *_UNRESOLVED, ObjectionStatus.OVERRULED
+    ),
 )
 """The inbox queries for objections and comments on undecided polls in the person's groups."""
 
 
-_asker = MEMBERSHIP.alias()
-_ASKER_ANSWERS = (
+_PROPOSER = MEMBERSHIP.alias()
+_PROPOSER_RESPONDS = (
     sa.exists()
     .where(
-        _asker.c.group_id == OBJECTION.c.group_id,
-        _asker.c.number == POLL.c.opener,
-        _asker.c.until.is_(None),
-        _asker.c.number != OBJECTION.c.raised_by,
+        _PROPOSER.c.group_id == OBJECTION.c.group_id,
+        _PROPOSER.c.number == POLL.c.proposer,
+        _PROPOSER.c.ended_at.is_(None),
+        _PROPOSER.c.number != OBJECTION.c.raised_by,
     )
     .correlate(OBJECTION, POLL)
 )
@@ -467,14 +483,14 @@ _IS_RESPONDER = sa.exists().where(
     MEMBERSHIP.c.person_id == _PERSON_ID,
     IS_ACTIVE,
     OBJECTION.c.raised_by != MEMBERSHIP.c.number,
-    (POLL.c.opener == MEMBERSHIP.c.number) | (IS_FACILITATOR & ~_ASKER_ANSWERS),
+    (POLL.c.proposer == MEMBERSHIP.c.number) | (IS_FACILITATOR & ~_PROPOSER_RESPONDS),
 )
 _TO_ANSWER = (
     OBJECTIONS.where(
         IS_UNDECIDED,
         OBJECTION.c.state == ObjectionStatus.OPEN,
-        _IS_OBJECTION | (OBJECTION.c.answer_seq == 0),
-        POLL.c.method != COMMENTS,  # Public comments are reported together, for each poll.
+        _IS_OBJECTION | (OBJECTION.c.response_seq == 0),
+        POLL.c.method != PUBLIC_COMMENT_METHOD,  # Public comments are reported together, for each poll.
         _TO_DECIDE,
         _IS_RESPONDER,
     )
@@ -483,13 +499,13 @@ _TO_ANSWER = (
 )
 
 
-def to_answer(session: Session, person_id: int, most: int) -> list[Objection]:
+def list_to_answer(session: Session, person_id: int, limit: int) -> list[Objection]:
     """List the objections and comments that a person should respond to, in all their groups.
 
     The proposer responds. Facilitators do so if the proposer is the author or has left. A comment gets one
     response.
     """
-    return _list_objections(session, _TO_ANSWER, person_id=person_id, limit=most)
+    return _list_objections(session, _TO_ANSWER, person_id=person_id, limit=limit)
 
 
 def _is_person(participant: sa.Column[Any]) -> sa.ColumnElement[bool]:
@@ -498,7 +514,7 @@ def _is_person(participant: sa.Column[Any]) -> sa.ColumnElement[bool]:
     return IS_UNDECIDED & sa.exists().where(*is_member, MEMBERSHIP.c.person_id == _PERSON_ID)
 
 
-_OF_RAISER = (
+_BY_AUTHOR = (
     OBJECTIONS.where(
         OBJECTION.c.state == sa.bindparam("state"), _TO_DECIDE, _is_person(OBJECTION.c.raised_by)
     )
@@ -507,46 +523,46 @@ _OF_RAISER = (
 )
 
 
-def of_raiser(session: Session, person_id: int, state: str, most: int) -> list[Objection]:
+def list_by_author(session: Session, person_id: int, state: str, limit: int) -> list[Objection]:
     """List a person's own pending objections and comments that have this status, in all their groups."""
-    return _list_objections(session, _OF_RAISER, person_id=person_id, state=state, limit=most)
+    return _list_objections(session, _BY_AUTHOR, person_id=person_id, state=state, limit=limit)
 
 
-_WITHOUT_NAME = (
-    OBJECTIONS.where(IS_UNDECIDED, OBJECTION.c.nameless)
+_ANONYMOUS = (
+    OBJECTIONS.where(IS_UNDECIDED, OBJECTION.c.is_anonymous)
     .where(OBJECTION.c.state.in_([ObjectionStatus.ANSWERED, ObjectionStatus.OVERRULED]), _TO_DECIDE)
     .order_by(*_BY_DEADLINE)
     .limit(_LIMIT)
 )
 
 
-def without_name(session: Session, person_id: int, most: int) -> list[Objection]:
+def list_anonymous_answered(session: Session, person_id: int, limit: int) -> list[Objection]:
     """List the anonymous objections in a person's groups that have been answered or overruled."""
-    return _list_objections(session, _WITHOUT_NAME, person_id=person_id, limit=most)
+    return _list_objections(session, _ANONYMOUS, person_id=person_id, limit=limit)
 
 
-_SETTLED_BY = (
+_RESOLVED_BY = (
     OBJECTIONS.where(
         OBJECTION.c.resolution == sa.bindparam("resolution"), OBJECTION.c.state == ObjectionStatus.RESOLVED
     )
-    .where(POLL.c.state == "open", _is_person(OBJECTION.c.answered_by))
+    .where(POLL.c.state == "open", _is_person(OBJECTION.c.responded_by))
     .order_by(OBJECTION.c.id)
     .limit(_LIMIT)
 )
 
 
-def settled_by(session: Session, person_id: int, resolution: str, most: int) -> list[Objection]:
+def list_resolved_by(session: Session, person_id: int, resolution: str, limit: int) -> list[Objection]:
     """List the objections to open polls that a person resolved with this kind of response."""
-    return _list_objections(session, _SETTLED_BY, person_id=person_id, resolution=resolution, limit=most)
+    return _list_objections(session, _RESOLVED_BY, person_id=person_id, resolution=resolution, limit=limit)
 
 
 _IS_SUPPORTER = sa.exists().where(
     SUPPORTS,
     MEMBERSHIP.c.group_id == OBJECTION.c.group_id,
-    MEMBERSHIP.c.number == SIGNER.c.participant,
+    MEMBERSHIP.c.number == OBJECTION_SUPPORTER.c.participant,
     MEMBERSHIP.c.person_id == _PERSON_ID,
 )
-_LOST_SUPPORT = (
+_SETTLED_SUPPORTED = (
     OBJECTIONS.where(
         IS_UNDECIDED, OBJECTION.c.state.in_((ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN))
     )
@@ -556,24 +572,24 @@ _LOST_SUPPORT = (
 )
 
 
-def lost_support_of(session: Session, person_id: int, most: int) -> list[Objection]:
+def list_settled_for_supporter(session: Session, person_id: int, limit: int) -> list[Objection]:
     """List the objections to open polls that a person supports and that were resolved or withdrawn."""
-    return _list_objections(session, _LOST_SUPPORT, person_id=person_id, limit=most)
+    return _list_objections(session, _SETTLED_SUPPORTED, person_id=person_id, limit=limit)
 
 
 _UNANSWERED = (
     OBJECTIONS.where(OBJECTION.c.group_id == sa.bindparam("group_id"), _IS_OBJECTION)
-    .where(OBJECTION.c.state == ObjectionStatus.OPEN, OBJECTION.c.answer_seq == 0, _TO_DECIDE)
+    .where(OBJECTION.c.state == ObjectionStatus.OPEN, OBJECTION.c.response_seq == 0, _TO_DECIDE)
     .order_by(POLL.c.closes_at, OBJECTION.c.number)
 )
 
 
-def unanswered(session: Session, group_id: int) -> list[Objection]:
+def list_unanswered(session: Session, group_id: int) -> list[Objection]:
     """List a group's objections that have no response, by the closing time of their polls."""
     return _list_objections(session, _UNANSWERED, group_id=group_id)
 
 
-def comments_since(session: Session, group_id: int, participant: int, since: datetime) -> int:
+def count_comments_since(session: Session, group_id: int, participant: int, since: datetime) -> int:
     """Count a participant's confirmed comments since a given time."""
     theirs = OBJECTION.c.group_id == group_id, OBJECTION.c.raised_by == participant, ~_IS_OBJECTION
     query = sa.select(sa.func.count()).where(
@@ -586,10 +602,12 @@ class ObjectionCount(NamedTuple):
     """The number of objections and comments from a stakeholder group."""
 
     stakeholder: str
-    times: int
+    objections: int
 
 
-def counts(session: Session, group_id: int, since: datetime, until: datetime) -> list[ObjectionCount]:
+def count_by_stakeholder(
+    session: Session, group_id: int, since: datetime, until: datetime
+) -> list[ObjectionCount]:
     """Count objections and comments by stakeholder group, raised after `since` and up to `until`."""
     raised = (OBJECTION.c.group_id == group_id, OBJECTION.c.raised_at > since, OBJECTION.c.stakeholder != "")
     query = (
@@ -603,7 +621,7 @@ def counts(session: Session, group_id: int, since: datetime, until: datetime) ->
 # Changes. An `Objection` that was read earlier keeps its values.
 
 
-def move(session: Session, objection_id: int, state: ObjectionStatus) -> None:
+def set_status(session: Session, objection_id: int, state: ObjectionStatus) -> None:
     """Set the status of an objection."""
     session.get_one(ObjectionRow, objection_id).state = state
 
@@ -613,46 +631,48 @@ def treat_as_objection(session: Session, objection_id: int) -> None:
     session.get_one(ObjectionRow, objection_id).kind = OBJECTION_KIND
 
 
-def confirm(session: Session, objection_id: int) -> None:
+def confirm_comment(session: Session, objection_id: int) -> None:
     """Mark an emailed comment as confirmed by its author."""
     session.get_one(ObjectionRow, objection_id).unconfirmed = False
 
 
-def reword(session: Session, objection_id: int, text_seq: int, opinion: str) -> None:
+def update_text(session: Session, objection_id: int, text_seq: int, opinion: str) -> None:
     """Reopen an objection with the text of the audit entry `text_seq`. Earlier responses stay in the audit log."""
     row = session.get_one(ObjectionRow, objection_id)
     row.state, row.text_seq, row.opinion = ObjectionStatus.OPEN, text_seq, opinion
-    row.resolution, row.answered_by, row.answer_seq = "", 0, 0
+    row.resolution, row.responded_by, row.response_seq = "", 0, 0
 
 
-def answer(session: Session, objection_id: int, resolution: str, answered_by: int, answer_seq: int) -> None:
+def record_response(
+    session: Session, objection_id: int, resolution: str, responded_by: int, response_seq: int
+) -> None:
     """Mark an objection as answered by the response in the audit entry `response_seq`."""
     row = session.get_one(ObjectionRow, objection_id)
     row.state, row.resolution = ObjectionStatus.ANSWERED, resolution
-    row.answered_by, row.answer_seq = answered_by, answer_seq
+    row.responded_by, row.response_seq = responded_by, response_seq
 
 
-def overrule(session: Session, objection_id: int, ruled_by: int, ruling_seq: int) -> None:
+def overrule_objection(session: Session, objection_id: int, ruled_by: int, ruling_seq: int) -> None:
     """Mark an objection as overruled for the reason in the audit entry `ruling_seq`."""
     row = session.get_one(ObjectionRow, objection_id)
     row.state, row.ruled_by, row.ruling_seq = ObjectionStatus.OVERRULED, ruled_by, ruling_seq
 
 
-def restore(session: Session, objection_id: int, state: ObjectionStatus) -> None:
+def restore_status(session: Session, objection_id: int, state: ObjectionStatus) -> None:
     """Return an objection or a comment to an earlier status, and clear any ruling on it."""
     row = session.get_one(ObjectionRow, objection_id)
     row.state, row.ruled_by, row.ruling_seq = state, 0, 0
 
 
-def move_to_member(session: Session, poll_id: int, substitute: int, member: int) -> None:
+def move_to_member(session: Session, poll_id: int, alternate: int, member: int) -> None:
     """Transfer an alternate's objections to a poll to the member whom they represented."""
-    theirs = is_about(poll_id), col(ObjectionRow.raised_by) == substitute, _IS_OBJECTION
+    theirs = is_about(poll_id), col(ObjectionRow.raised_by) == alternate, _IS_OBJECTION
     session.exec(sa.update(ObjectionRow).where(*theirs).values(raised_by=member))
 
 
-def support(session: Session, objection_id: int, participant: int, *, gone: bool = False) -> None:
+def set_support(session: Session, objection_id: int, participant: int, *, is_withdrawn: bool = False) -> None:
     """Record a participant's support for an objection, or its withdrawal."""
     session.exec(
-        upsert(session, SignerRow),
-        params={"objection_id": objection_id, "participant": participant, "is_withdrawn": gone},
+        upsert(session, ObjectionSupporterRow),
+        params={"objection_id": objection_id, "participant": participant, "is_withdrawn": is_withdrawn},
     )

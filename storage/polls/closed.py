@@ -6,19 +6,26 @@ from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
-from storage.action_items import ACTION
-from storage.audit import ENTRY
-from storage.db.base import ALWAYS, UtcDateTime, short_id_in
+from storage.action_items import ACTION_ITEM
+from storage.audit import AUDIT_ENTRY
+from storage.db.base import EPOCH, UtcDateTime, short_id_column
 from storage.db.session import Session
-from storage.decisions.decisions import DECIDED, DECISION, IS_LISTED, LATER, Decision, DecisionStatus
-from storage.decisions.implementation import UPDATED
+from storage.decisions.decisions import (
+    DECISION,
+    DECISION_COLUMNS,
+    IS_LISTED,
+    LATER_DECISION,
+    Decision,
+    DecisionStatus,
+)
+from storage.decisions.implementation import STATUS_UPDATE_KIND
 from storage.polls import translations
-from storage.polls.pending_outcomes import AWAITED
-from storage.polls.polls import CHANGE, IS_WHOLE, POLL, PollBase
-from storage.polls.states import ChangeKind, PollStatus
+from storage.polls.pending_outcomes import PENDING_OUTCOME
+from storage.polls.polls import IS_TOP_LEVEL, POLL, POLL_CHANGE, PollBase
+from storage.polls.states import PollChangeKind, PollStatus
 
 
-class Over(NamedTuple):
+class EndedPoll(NamedTuple):
     """A poll with translated texts, and what became of it."""
 
     poll: PollBase
@@ -28,74 +35,80 @@ class Over(NamedTuple):
 
 
 _POLL_FIELDS = tuple(POLL.c.keys())
-_DECISION_FIELDS = tuple(column.name for column in DECIDED)
-_OVER = sa.select(POLL, AWAITED.c.due_at, *DECIDED).select_from(
+_DECISION_FIELDS = tuple(column.name for column in DECISION_COLUMNS)
+_ENDED_POLLS = sa.select(POLL, PENDING_OUTCOME.c.due_at, *DECISION_COLUMNS).select_from(
     POLL.outerjoin(DECISION, DECISION.c.poll_id == POLL.c.id)
-    .outerjoin(LATER, LATER.c.id == DECISION.c.replaced_by_id)
-    .outerjoin(AWAITED, AWAITED.c.poll_id == POLL.c.id)
+    .outerjoin(LATER_DECISION, LATER_DECISION.c.id == DECISION.c.replaced_by_id)
+    .outerjoin(PENDING_OUTCOME, PENDING_OUTCOME.c.poll_id == POLL.c.id)
 )
 
 
-def _make_over(row: Sequence[Any]) -> Over:
+def _make_ended_poll(row: Sequence[Any]) -> EndedPoll:
     due_at, *decided = row[len(_POLL_FIELDS) :]
-    poll = translations.told(dict(zip(_POLL_FIELDS, row, strict=False)))
+    poll = translations.apply_translations(dict(zip(_POLL_FIELDS, row, strict=False)))
     decision = dict(zip(_DECISION_FIELDS, decided, strict=True))
     # Validation would turn `Translated` texts into plain strings.
-    return Over(
+    return EndedPoll(
         PollBase.model_construct(**poll),
         due_at,
         None if decision["id"] is None else Decision.model_validate(decision),
     )
 
 
-def _fetch(session: Session, query: sa.Select[*tuple[Any, ...]], **params: object) -> list[Over]:
-    return [_make_over(row) for row in session.exec(query, params=params).all()]
+def _fetch(session: Session, query: sa.Select[*tuple[Any, ...]], **params: object) -> list[EndedPoll]:
+    return [_make_ended_poll(row) for row in session.exec(query, params=params).all()]
 
 
-_OF_POLL = _OVER.where(POLL.c.id == sa.bindparam("poll_id"))
+_OF_POLL = _ENDED_POLLS.where(POLL.c.id == sa.bindparam("poll_id"))
 
 
-def of(session: Session, poll_id: int) -> Over:
+def get_ended_poll(session: Session, poll_id: int) -> EndedPoll:
     """Return a poll with its decision."""
-    return _make_over(session.exec(_OF_POLL, params={"poll_id": poll_id}).one())
+    return _make_ended_poll(session.exec(_OF_POLL, params={"poll_id": poll_id}).one())
 
 
-def parts(session: Session, whole_id: int) -> list[Over]:
+def list_ended_items(session: Session, parent_id: int) -> list[EndedPoll]:
     """List the items of a multipart poll with their decisions, in order."""
-    return _fetch(session, _OVER.where(POLL.c.part_of == whole_id).order_by(POLL.c.id))
+    return _fetch(session, _ENDED_POLLS.where(POLL.c.parent_id == parent_id).order_by(POLL.c.id))
 
 
-def decided(session: Session, group_id: int, state: str, most: int, since: datetime = ALWAYS) -> list[Over]:
+def list_decided(
+    session: Session, group_id: int, state: str, limit: int, since: datetime = EPOCH
+) -> list[EndedPoll]:
     """List the decisions on polls that opened at or after `since`, newest first. An empty `state` matches all."""
-    query = _OVER.where(DECISION.c.group_id == group_id, IS_LISTED, POLL.c.opens_at >= since)
+    query = _ENDED_POLLS.where(DECISION.c.group_id == group_id, IS_LISTED, POLL.c.opens_at >= since)
     if state:
         query = query.where(DECISION.c.state == state)
-    return _fetch(session, query.order_by(DECISION.c.number.desc()).limit(most))
+    return _fetch(session, query.order_by(DECISION.c.number.desc()).limit(limit))
 
 
-def undecided(session: Session, group_id: int, since: datetime, after: datetime, most: int) -> list[Over]:
+def list_undecided(
+    session: Session, group_id: int, since: datetime, after: datetime, limit: int
+) -> list[EndedPoll]:
     """List the polls that opened from `since` on and ended without a decision from `after` on, newest first.
 
     Check-ins, and polls that never opened or were undone, are left out.
     """
-    was_undone = sa.exists().where(CHANGE.c.poll_id == POLL.c.id, CHANGE.c.kind == ChangeKind.UNDONE)
-    query = _OVER.where(
+    was_undone = sa.exists().where(
+        POLL_CHANGE.c.poll_id == POLL.c.id, POLL_CHANGE.c.kind == PollChangeKind.UNDONE
+    )
+    query = _ENDED_POLLS.where(
         POLL.c.group_id == group_id,
         POLL.c.opens_at >= since,
         POLL.c.ended_at >= after,
         POLL.c.ended_at >= POLL.c.opens_at,
         DECISION.c.id.is_(None),
-        IS_WHOLE,
+        IS_TOP_LEVEL,
         ~was_undone,
         ~POLL.c.is_check_in,
     )
-    return _fetch(session, query.order_by(POLL.c.ended_at.desc(), POLL.c.id.desc()).limit(most))
+    return _fetch(session, query.order_by(POLL.c.ended_at.desc(), POLL.c.id.desc()).limit(limit))
 
 
 _RELATED = DECISION.alias("related")
 
 
-def _select_news() -> sa.Select[*tuple[Any, ...]]:
+def _select_recent_outcomes() -> sa.Select[*tuple[Any, ...]]:
     group_id, since = sa.bindparam("group_id", type_=sa.Integer), sa.bindparam("since", type_=UtcDateTime)
     changed, ended = DECISION.alias("changed"), POLL.alias("ended")
     is_void = changed.c.state.in_([DecisionStatus.SET_ASIDE, DecisionStatus.SUPERSEDED])
@@ -107,24 +120,26 @@ def _select_news() -> sa.Select[*tuple[Any, ...]]:
         sa.select(ended.c.id).where(ended.c.group_id == group_id, ended.c.ended_at > since),
         sa.select(_RELATED.c.poll_id).where(_RELATED.c.group_id == group_id, _RELATED.c.number.in_(numbers)),
     )
-    query = _OVER.where(POLL.c.id.in_(ids), IS_WHOLE, AWAITED.c.poll_id.is_(None), ~POLL.c.is_check_in)
+    query = _ENDED_POLLS.where(
+        POLL.c.id.in_(ids), IS_TOP_LEVEL, PENDING_OUTCOME.c.poll_id.is_(None), ~POLL.c.is_check_in
+    )
     return query.order_by(POLL.c.ended_at, POLL.c.number)
 
 
-_NEWS = _select_news()
+_RECENT_OUTCOMES = _select_recent_outcomes()
 
 
-def news(session: Session, group_id: int, since: datetime) -> list[Over]:
+def list_recent_outcomes(session: Session, group_id: int, since: datetime) -> list[EndedPoll]:
     """List the polls that ended after `since`, or whose decision was since declared, changed, set aside or replaced.
 
     A change to one item counts for its multipart poll. Check-ins and polls that await a declaration are left out.
     """
-    return _fetch(session, _NEWS, group_id=group_id, since=since)
+    return _fetch(session, _RECENT_OUTCOMES, group_id=group_id, since=since)
 
 
-def decided_between(
-    session: Session, group_id: int, since: datetime, until: datetime, begins: datetime
-) -> list[Over]:
+def list_decided_between(
+    session: Session, group_id: int, since: datetime, until: datetime, opened_since: datetime
+) -> list[EndedPoll]:
     """List the decisions made after `since` and up to `until`, and earlier ones that were followed up, oldest first.
 
     Items, and polls that opened before `opened_since`, are left out.
@@ -132,34 +147,38 @@ def decided_between(
     has_update = sa.exists().where(
         _RELATED.c.group_id == DECISION.c.group_id,
         _RELATED.c.number == DECISION.c.number,
-        ENTRY.c.group_id == _RELATED.c.group_id,
-        ENTRY.c.subject == short_id_in(_RELATED, "D"),
-        ENTRY.c.kind == UPDATED,
+        AUDIT_ENTRY.c.group_id == _RELATED.c.group_id,
+        AUDIT_ENTRY.c.subject == short_id_column(_RELATED, "D"),
+        AUDIT_ENTRY.c.kind == STATUS_UPDATE_KIND,
     )
-    short_id = short_id_in(POLL, "P")
+    short_id = short_id_column(POLL, "P")
     has_action = sa.exists().where(
-        ACTION.c.group_id == POLL.c.group_id,
-        (ACTION.c.poll == short_id) | ACTION.c.poll.like(short_id + ".%"),
+        ACTION_ITEM.c.group_id == POLL.c.group_id,
+        (ACTION_ITEM.c.poll_short_id == short_id) | ACTION_ITEM.c.poll_short_id.like(short_id + ".%"),
     )
-    query = _OVER.where(
+    query = _ENDED_POLLS.where(
         DECISION.c.group_id == group_id,
-        IS_WHOLE,
-        POLL.c.opens_at >= begins,
+        IS_TOP_LEVEL,
+        POLL.c.opens_at >= opened_since,
         DECISION.c.decided_at <= until,
         (DECISION.c.decided_at > since) | has_update | has_action,
     )
     return _fetch(session, query.order_by(DECISION.c.number))
 
 
-def closed_between(
-    session: Session, group_id: int, since: datetime, until: datetime, begins: datetime
-) -> list[Over]:
+def list_closed_between(
+    session: Session, group_id: int, since: datetime, until: datetime, opened_since: datetime
+) -> list[EndedPoll]:
     """List the polls that closed after `since` and up to `until`, oldest first.
 
     Items, check-ins, and polls that opened before `opened_since`, are left out.
     """
     closed = POLL.c.state == PollStatus.CLOSED, POLL.c.ended_at > since, POLL.c.ended_at <= until
-    query = _OVER.where(
-        POLL.c.group_id == group_id, IS_WHOLE, ~POLL.c.is_check_in, *closed, POLL.c.opens_at >= begins
+    query = _ENDED_POLLS.where(
+        POLL.c.group_id == group_id,
+        IS_TOP_LEVEL,
+        ~POLL.c.is_check_in,
+        *closed,
+        POLL.c.opens_at >= opened_since,
     )
     return _fetch(session, query.order_by(POLL.c.ended_at, POLL.c.number))

@@ -21,14 +21,14 @@ from storage.members.alternates import ALTERNATE
 from storage.members.voter_history import RECORD_PERIOD, VOTER_HISTORY, has_vote
 from storage.polls import voter_rolls
 from storage.polls.polls import PollBase, PollRow
-from storage.polls.purpose import Purpose
-from storage.polls.states import OffReason, PollStatus
-from storage.polls.ties import TIE, UNBROKEN
-from storage.polls.voter_rolls import RollRow
+from storage.polls.purpose import PollPurpose
+from storage.polls.states import ExclusionReason, PollStatus
+from storage.polls.ties import IS_UNBROKEN, POLL_TIE
+from storage.polls.voter_rolls import RollEntryRow
 
-RECALL: Final = "recall"
+RECALL_PURPOSE: Final = "recall"
 """The purpose of a poll that replaces an office holder or adds a coordinator."""
-_PURPOSES: Final = (elections.CALL, elections.VOTE, RECALL)
+_PURPOSES: Final = (elections.NOMINATION_PURPOSE, elections.ELECTION_PURPOSE, RECALL_PURPOSE)
 
 
 @frozen
@@ -40,11 +40,11 @@ class Recall:
     """The participant who would lose the office, or 0 if a coordinator would be added."""
     successor: int
     role: Role
-    until: datetime | None
+    term_ends_at: datetime | None
     """The end of the holder's term when the poll opened."""
 
     def __str__(self) -> str:
-        until = self.until.isoformat() if self.until else ""
+        until = self.term_ends_at.isoformat() if self.term_ends_at else ""
         return f"{self.group_id}/{self.holder}/{self.successor}/{self.role.value}/{until}"
 
     @classmethod
@@ -65,42 +65,42 @@ class OfficeVote:
     """The candidates, and the participants whose term is at stake."""
 
 
-def is_about_office(poll: Purpose) -> bool:
+def is_about_office(poll: PollPurpose) -> bool:
     """Return whether a poll is a call for nominations, an election or a recall."""
     return poll.purpose in _PURPOSES
 
 
-def get_vote(session: Session, poll: PollBase) -> OfficeVote:
+def get_office_vote(session: Session, poll: PollBase) -> OfficeVote:
     """Return the office and the people that a poll is about."""
-    if poll.purpose == RECALL:
+    if poll.purpose == RECALL_PURPOSE:
         return OfficeVote(poll, Recall.parse(poll.subject).role, frozenset(poll.participants))
     election = elections.get_by_key(session, poll.subject)
     candidates = elections.list_candidates(session, election.id)
     parties = (
         candidate.participant
         for candidate in candidates
-        if candidate.at_stake or candidate.stage == CandidateStatus.STANDS
+        if candidate.at_stake or candidate.status == CandidateStatus.STANDING
     )
-    return OfficeVote(poll, election.gives, frozenset(parties))
+    return OfficeVote(poll, election.awarded_role, frozenset(parties))
 
 
 def list_pending(session: Session, group_id: int) -> list[OfficeVote]:
     """List a group's votes about an office that are open or await a tiebreak, oldest first."""
     open_ids = select(PollRow.id).where(PollRow.group_id == group_id, PollRow.state == PollStatus.OPEN)
-    tied_ids = sa.select(TIE.c.poll_id).where(TIE.c.group_id == group_id, UNBROKEN)
+    tied_ids = sa.select(POLL_TIE.c.poll_id).where(POLL_TIE.c.group_id == group_id, IS_UNBROKEN)
     query = select(PollRow).where(
         col(PollRow.id).in_(sa.union_all(open_ids, tied_ids)), col(PollRow.purpose).in_(_PURPOSES)
     )
-    return [get_vote(session, poll) for poll in session.exec(query.order_by(col(PollRow.id))).all()]
+    return [get_office_vote(session, poll) for poll in session.exec(query.order_by(col(PollRow.id))).all()]
 
 
 # The voter roll
 
 
-class Voter(NamedTuple):
+class OfficeVoter(NamedTuple):
     """A person on the roll. Stakeholder group and affiliation are those of the record date."""
 
-    seat_id: int
+    membership_id: int
     person_id: int
     number: int
     role: str
@@ -109,7 +109,7 @@ class Voter(NamedTuple):
     affiliation: str
     is_available: bool
     """False only if an alternate can step in. A coordinator can enter absences, so they must not lower a quorum."""
-    is_gone: bool
+    is_deactivated: bool
     """They have left the group's channels. They are not counted unless they return."""
     has_vote_now: bool
     invited_at: datetime | None
@@ -117,10 +117,10 @@ class Voter(NamedTuple):
 
 
 @frozen
-class Roll:
+class OfficeRoll:
     """The people who can take part in a vote about an office."""
 
-    voters: tuple[Voter, ...]
+    voters: tuple[OfficeVoter, ...]
     reserved: Counter[str]
     """By stakeholder group, the holders of a platform role who have not identified themselves. Only a current roll
     has any, because Discord does not tell who had a role on an earlier day."""
@@ -131,11 +131,11 @@ class Roll:
 
 
 def _list_voters(
-    session: Session, group_id: int, record_date: datetime, opens: datetime, closes: datetime
-) -> tuple[Voter, ...]:
+    session: Session, group_id: int, record_date: datetime, opens_at: datetime, closes_at: datetime
+) -> tuple[OfficeVoter, ...]:
     """List the people who had a vote on the record date, each with their newest membership."""
     past, own = MEMBERSHIP.alias("past_membership"), MEMBERSHIP.alias("own_membership")
-    changed_since = VOTER_HISTORY.c.seat_id == past.c.id, VOTER_HISTORY.c.changed_at > record_date
+    changed_since = VOTER_HISTORY.c.membership_id == past.c.id, VOTER_HISTORY.c.changed_at > record_date
     newest = sa.select(
         sa.func.coalesce(sa.func.max(sa.case((own.c.ended_at.is_(None), own.c.id))), sa.func.max(own.c.id))
     ).where(own.c.person_id == past.c.person_id, own.c.group_id == past.c.group_id)
@@ -151,9 +151,9 @@ def _list_voters(
         return sa.case((states.exists(), first.scalar_subquery()), else_=unchanged)
 
     has_alternate = sa.exists().where(
-        ALTERNATE.c.seat_id == MEMBERSHIP.c.id,
+        ALTERNATE.c.membership_id == MEMBERSHIP.c.id,
         ALTERNATE.c.ended_at.is_(None),
-        ALTERNATE.c.accepted_at <= opens,
+        ALTERNATE.c.accepted_at <= opens_at,
     )
     stakeholder_id = on_record_date(VOTER_HISTORY.c.stakeholder_id, past.c.stakeholder_id)
     query = (
@@ -165,8 +165,8 @@ def _list_voters(
             MEMBERSHIP.c.region,
             sa.func.coalesce(STAKEHOLDER.c.name, ""),
             on_record_date(VOTER_HISTORY.c.affiliation, past.c.affiliation),
-            ~(has_alternate & voter_rolls.is_away(MEMBERSHIP.c.id, opens, closes)),
-            MEMBERSHIP.c.gone_at.is_not(None) & ~MEMBERSHIP.c.lost_role,
+            ~(has_alternate & voter_rolls.is_away(MEMBERSHIP.c.id, opens_at, closes_at)),
+            MEMBERSHIP.c.deactivated_at.is_not(None) & ~MEMBERSHIP.c.lost_role,
             IS_ACTIVE & has_vote(MEMBERSHIP),
             sa.case((MEMBERSHIP.c.invitation != InvitationStatus.NONE.value, MEMBERSHIP.c.held_since)),
         )
@@ -179,49 +179,49 @@ def _list_voters(
             past.c.ended_at.is_(None) | (past.c.ended_at > record_date),
             past.c.deactivated_at.is_(None) | (past.c.deactivated_at > record_date),
             on_record_date(VOTER_HISTORY.c.had_vote, has_vote(past)),
-            MEMBERSHIP.c.until.is_(None) | MEMBERSHIP.c.removed | MEMBERSHIP.c.lost_role,
+            MEMBERSHIP.c.ended_at.is_(None) | MEMBERSHIP.c.removed | MEMBERSHIP.c.lost_role,
             HAS_OWN_ACCOUNT,  # A coordinator decides who uses any other membership.
         )
         .order_by(past.c.id)
     )
-    voters = (Voter(*row) for row in session.exec(query).all())
+    voters = (OfficeVoter(*row) for row in session.exec(query).all())
     # Two memberships of one person may have been merged since.
-    return tuple({voter.seat_id: voter for voter in voters}.values())
+    return tuple({voter.membership_id: voter for voter in voters}.values())
 
 
-def make_roll(session: Session, group_id: int, opens: datetime, closes: datetime) -> Roll:
+def make_office_roll(session: Session, group_id: int, opens_at: datetime, closes_at: datetime) -> OfficeRoll:
     """Return the roll for a vote about an office that opens now.
 
     It has the voters of the record date, less those who have since left of their own accord. A group that did not
     exist then, or had a single voter, uses its current roll: nobody decides alone.
     """
-    record_date = opens - RECORD_PERIOD
+    record_date = opens_at - RECORD_PERIOD
     founded_at = session.scalars(sa.select(GROUP.c.created_at).where(GROUP.c.id == group_id)).one()
     if founded_at <= record_date:
-        voters = _list_voters(session, group_id, record_date, opens, closes)
+        voters = _list_voters(session, group_id, record_date, opens_at, closes_at)
         if len(voters) > 1:
-            return Roll(voters, Counter())
-    return Roll(
-        _list_voters(session, group_id, opens, opens, closes),
+            return OfficeRoll(voters, Counter())
+    return OfficeRoll(
+        _list_voters(session, group_id, opens_at, opens_at, closes_at),
         role_mappings.count_unseen_voters(session, group_id),
     )
 
 
-def freeze_roll(session: Session, poll_id: int, roll: Roll) -> None:
+def freeze_office_roll(session: Session, poll_id: int, roll: OfficeRoll) -> None:
     """Store the roll of a vote about an office."""
     entries = [
         {
             "poll_id": poll_id,
-            "membership_id": voter.seat_id,
+            "membership_id": voter.membership_id,
             "number": voter.number,
             "stakeholder": voter.stakeholder,
             "role": voter.role,
             "region": voter.region,
             "affiliation": voter.affiliation,
             "available": voter.is_available,
-            "exclusion": OffReason.GONE if voter.is_gone else OffReason.NONE,
+            "exclusion": ExclusionReason.GONE if voter.is_deactivated else ExclusionReason.NONE,
         }
         for voter in roll.voters
     ]
     if entries:
-        session.exec(sa.insert(RollRow), params=entries)
+        session.exec(sa.insert(RollEntryRow), params=entries)

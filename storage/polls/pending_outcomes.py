@@ -6,15 +6,15 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
-from storage.db.base import Model, datetime_column, table
+from storage.db.base import Model, datetime_column, get_table
 from storage.db.session import Session
 from storage.db.upsert import upsert
-from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, in_own_groups
-from storage.polls.polls import IS_WHOLE, POLL, QUESTION, PollRow
+from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, select_in_own_groups
+from storage.polls.polls import IS_TOP_LEVEL, POLL, QUESTION, PollRow
 from storage.polls.states import PollStatus
 
 
-class AwaitedRow(Model, table=True):
+class PendingOutcomeRow(Model, table=True):
     """A poll or item whose outcome has been pending from `since` on, and must be declared by `due_at`."""
 
     __tablename__ = "pending_outcome"
@@ -25,8 +25,8 @@ class AwaitedRow(Model, table=True):
     due_at: datetime = datetime_column()
 
 
-AWAITED = table(AwaitedRow)
-ANY = in_own_groups(AWAITED)
+PENDING_OUTCOME = get_table(PendingOutcomeRow)
+INBOX_QUERY = select_in_own_groups(PENDING_OUTCOME)
 """The inbox query for pending outcomes in the person's groups."""
 
 
@@ -41,54 +41,58 @@ class PendingOutcome(NamedTuple):
 
 
 _PENDING = (
-    sa.select(AWAITED.c.group_id, AWAITED.c.since, AWAITED.c.due_at, POLL.c.key, QUESTION)
-    .join_from(AWAITED, POLL, POLL.c.id == AWAITED.c.poll_id)
-    .order_by(AWAITED.c.since, AWAITED.c.poll_id)
+    sa.select(
+        PENDING_OUTCOME.c.group_id, PENDING_OUTCOME.c.since, PENDING_OUTCOME.c.due_at, POLL.c.key, QUESTION
+    )
+    .join_from(PENDING_OUTCOME, POLL, POLL.c.id == PENDING_OUTCOME.c.poll_id)
+    .order_by(PENDING_OUTCOME.c.since, PENDING_OUTCOME.c.poll_id)
 )
 
 
-def of(session: Session, poll_id: int) -> PendingOutcome | None:
+def find_for_poll(session: Session, poll_id: int) -> PendingOutcome | None:
     """Return a poll's pending outcome, if it has one."""
-    row = session.exec(_PENDING.where(AWAITED.c.poll_id == poll_id)).first()
+    row = session.exec(_PENDING.where(PENDING_OUTCOME.c.poll_id == poll_id)).first()
     return PendingOutcome(*row) if row else None
 
 
-_IN_GROUP = _PENDING.where(AWAITED.c.group_id == sa.bindparam("group_id"), IS_WHOLE)
+_IN_GROUP = _PENDING.where(PENDING_OUTCOME.c.group_id == sa.bindparam("group_id"), IS_TOP_LEVEL)
 
 
-def within(session: Session, group_id: int) -> list[PendingOutcome]:
+def list_for_group(session: Session, group_id: int) -> list[PendingOutcome]:
     """List a group's pending outcomes, oldest first. Items are left out."""
     return [PendingOutcome(*row) for row in session.exec(_IN_GROUP, params={"group_id": group_id}).all()]
 
 
-def for_person(session: Session, person_id: int, most: int) -> list[PendingOutcome]:
+def list_for_facilitator(session: Session, person_id: int, limit: int) -> list[PendingOutcome]:
     """List the pending outcomes in all groups that a person facilitates or coordinates, oldest first."""
     is_facilitator = (
-        (MEMBERSHIP.c.group_id == AWAITED.c.group_id) & (MEMBERSHIP.c.person_id == person_id) & IS_FACILITATOR
+        (MEMBERSHIP.c.group_id == PENDING_OUTCOME.c.group_id)
+        & (MEMBERSHIP.c.person_id == person_id)
+        & IS_FACILITATOR
     )
-    query = _PENDING.join(MEMBERSHIP, is_facilitator).where(IS_WHOLE).limit(most)
+    query = _PENDING.join(MEMBERSHIP, is_facilitator).where(IS_TOP_LEVEL).limit(limit)
     return [PendingOutcome(*row) for row in session.exec(query).all()]
 
 
-def keep(session: Session, poll_id: int, group_id: int, since: datetime, due_at: datetime) -> None:
+def mark_pending(session: Session, poll_id: int, group_id: int, since: datetime, due_at: datetime) -> None:
     """Mark a poll's outcome as pending, replacing any earlier dates."""
     session.exec(
-        upsert(session, AwaitedRow),
+        upsert(session, PendingOutcomeRow),
         params={"poll_id": poll_id, "group_id": group_id, "since": since, "due_at": due_at},
     )
 
 
-def keep_parts(session: Session, whole_id: int) -> None:
+def mark_items_pending(session: Session, parent_id: int) -> None:
     """Mark the closed items of a multipart poll as pending too, with the poll's dates."""
     items = (
-        sa.select(POLL.c.id, AWAITED.c.group_id, AWAITED.c.since, AWAITED.c.due_at)
-        .join_from(POLL, AWAITED, AWAITED.c.poll_id == POLL.c.part_of)
-        .where(POLL.c.part_of == whole_id, POLL.c.state == PollStatus.CLOSED)
+        sa.select(POLL.c.id, PENDING_OUTCOME.c.group_id, PENDING_OUTCOME.c.since, PENDING_OUTCOME.c.due_at)
+        .join_from(POLL, PENDING_OUTCOME, PENDING_OUTCOME.c.poll_id == POLL.c.parent_id)
+        .where(POLL.c.parent_id == parent_id, POLL.c.state == PollStatus.CLOSED)
     )
-    session.exec(sa.insert(AWAITED).from_select(["poll_id", "group_id", "since", "due_at"], items))
+    session.exec(sa.insert(PENDING_OUTCOME).from_select(["poll_id", "group_id", "since", "due_at"], items))
 
 
-def forget(session: Session, poll_id: int) -> None:
+def clear_pending(session: Session, poll_id: int) -> None:
     """Mark a poll and its items as no longer pending."""
-    ids = select(PollRow.id).where((col(PollRow.id) == poll_id) | (col(PollRow.part_of) == poll_id))
-    session.exec(sa.delete(AwaitedRow).where(col(AwaitedRow.poll_id).in_(ids)))
+    ids = select(PollRow.id).where((col(PollRow.id) == poll_id) | (col(PollRow.parent_id) == poll_id))
+    session.exec(sa.delete(PendingOutcomeRow).where(col(PendingOutcomeRow.poll_id).in_(ids)))

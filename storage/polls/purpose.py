@@ -8,18 +8,18 @@ from sqlmodel import Field
 from storage.db.base import Model, StoredText, datetime_column
 
 
-class Purpose(Model):
+class PollPurpose(Model):
     """What is carried out automatically when a poll passes."""
 
     purpose: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The name under which a feature carries out the result. Empty if there is none."""
     subject: StoredText = Field(default="", index=True, sa_column_kwargs={"server_default": ""})
     """What that feature needs to carry it out, such as the key of an entity."""
-    people: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    participant_numbers: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The numbers of the participants whom the poll is about, separated by spaces. A ranking has one per option."""
-    wording: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    audit_question: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The question as the audit log has it, with "participant 3" for each name. Empty if it names nobody."""
-    needs_half: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
+    needs_half_turnout: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
     """Whether half of all members must vote, however long the poll is open."""
     failure: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """Why the result could not be carried out, as a packed reply."""
@@ -28,4 +28,4 @@ class Purpose(Model):
     @property
     def participants(self) -> tuple[int, ...]:
         """The numbers of the participants whom the poll is about."""
-        return tuple(map(int, self.people.split()))
+        return tuple(map(int, self.participant_numbers.split()))

@@ -6,24 +6,24 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import col, select
 
-from storage.audit import ENTRY
-from storage.db.base import ReadModel, short_id_in
+from storage.audit import AUDIT_ENTRY
+from storage.db.base import ReadModel, short_id_column
 from storage.db.session import Session
-from storage.polls.ballots import BALLOT, TURNED_OUT, TURNOUT
-from storage.polls.polls import IS_WHOLE, POLL, PollBase, PollRow
+from storage.polls.ballots import BALLOT, SECRET_VOTER, VOTED_SECRETLY
+from storage.polls.polls import IS_TOP_LEVEL, POLL, PollBase, PollRow
 from storage.polls.states import PollStatus
-from storage.polls.text_versions import lists
-from storage.polls.voter_rolls import ROLL
+from storage.polls.text_versions import contains_digest
+from storage.polls.voter_rolls import ROLL_ENTRY
 
 
-class Turnout(NamedTuple):
+class CombinedTurnout(NamedTuple):
     """The number of people who voted, and of those who could. Each person counts once."""
 
     voted: int
     members: int
 
 
-class VotesGiven(NamedTuple):
+class StakeholderVoteCount(NamedTuple):
     """The number of votes cast by a stakeholder group."""
 
     stakeholder: str
@@ -33,62 +33,72 @@ class VotesGiven(NamedTuple):
 class PollWithDeadline(PollBase, ReadModel):
     """A poll with the number of its audit entries, and the time of the newest one."""
 
-    entries: int
+    entry_count: int
     changed_at: datetime
 
 
 _IS_OPEN = POLL.c.state == PollStatus.OPEN
-_IS_PROPOSAL = IS_WHOLE & ~POLL.c.is_check_in
+_IS_PROPOSAL = IS_TOP_LEVEL & ~POLL.c.is_check_in
 
 
-def ended(session: Session, group_id: int, since: datetime) -> list[PollRow]:
+def list_ended_polls(session: Session, group_id: int, since: datetime) -> list[PollRow]:
     """List the polls that closed or were cancelled after `since`, oldest first. Check-ins are left out."""
     query = select(PollRow).where(PollRow.group_id == group_id, col(PollRow.ended_at) > since, _IS_PROPOSAL)
     return list(session.exec(query.order_by(col(PollRow.ended_at), col(PollRow.number))))
 
 
-def turnout(session: Session, group_id: int, since: datetime) -> Turnout:
+def get_combined_turnout(session: Session, group_id: int, since: datetime) -> CombinedTurnout:
     """Return the combined turnout of the polls that opened or ended after `since`."""
     recent = (_IS_OPEN & (POLL.c.opens_at > since)) | (POLL.c.ended_at > since)
-    voted = sa.exists().where(BALLOT.c.poll_id == ROLL.c.poll_id, BALLOT.c.seat_id == ROLL.c.seat_id)
-    voter = sa.case((voted | sa.exists().where(TURNED_OUT), ROLL.c.seat_id))
+    voted = sa.exists().where(
+        BALLOT.c.poll_id == ROLL_ENTRY.c.poll_id, BALLOT.c.membership_id == ROLL_ENTRY.c.membership_id
+    )
+    voter = sa.case((voted | sa.exists().where(VOTED_SECRETLY), ROLL_ENTRY.c.membership_id))
     query = (
-        sa.select(sa.func.count(voter.distinct()), sa.func.count(ROLL.c.seat_id.distinct()))
-        .join_from(ROLL, POLL, POLL.c.id == ROLL.c.poll_id)
+        sa.select(sa.func.count(voter.distinct()), sa.func.count(ROLL_ENTRY.c.membership_id.distinct()))
+        .join_from(ROLL_ENTRY, POLL, POLL.c.id == ROLL_ENTRY.c.poll_id)
         .where(POLL.c.group_id == group_id, recent)
     )
-    return Turnout(*session.exec(query).one())
+    return CombinedTurnout(*session.exec(query).one())
 
 
-def voted(session: Session, group_id: int) -> list[VotesGiven]:
+def count_open_votes(session: Session, group_id: int) -> list[StakeholderVoteCount]:
     """Count each stakeholder group's valid votes in open polls, including secret ones."""
 
     def select_votes(votes: sa.Table) -> sa.Select[str]:
         return (
-            sa.select(ROLL.c.stakeholder)
+            sa.select(ROLL_ENTRY.c.stakeholder)
             .join_from(POLL, votes, votes.c.poll_id == POLL.c.id)
-            .join(ROLL, (ROLL.c.poll_id == votes.c.poll_id) & (ROLL.c.seat_id == votes.c.membership_id))
+            .join(
+                ROLL_ENTRY,
+                (ROLL_ENTRY.c.poll_id == votes.c.poll_id)
+                & (ROLL_ENTRY.c.membership_id == votes.c.membership_id),
+            )
             .where(POLL.c.group_id == group_id, _IS_OPEN, _IS_PROPOSAL)
         )
 
-    by_name = select_votes(BALLOT).where(lists(POLL.c.readings, BALLOT.c.digest))
-    votes = sa.union_all(by_name, select_votes(TURNOUT)).subquery()
+    by_name = select_votes(BALLOT).where(contains_digest(POLL.c.text_versions, BALLOT.c.digest))
+    votes = sa.union_all(by_name, select_votes(SECRET_VOTER)).subquery()
     query = sa.select(votes.c.stakeholder, sa.func.count()).group_by(votes.c.stakeholder)
-    return [VotesGiven(*row) for row in session.exec(query).all()]
+    return [StakeholderVoteCount(*row) for row in session.exec(query).all()]
 
 
-def with_deadline(session: Session, group_id: int, since: datetime) -> list[PollWithDeadline]:
+def list_with_deadline(session: Session, group_id: int, since: datetime) -> list[PollWithDeadline]:
     """List the polls whose deadline is after `since`, including cancelled ones, earliest first."""
     about_poll = (
-        (ENTRY.c.group_id == POLL.c.group_id)
-        & (ENTRY.c.subject == short_id_in(POLL, "P"))
-        & ENTRY.c.kind.like("poll.%")
-        & (ENTRY.c.kind != "poll.nudged")
+        (AUDIT_ENTRY.c.group_id == POLL.c.group_id)
+        & (AUDIT_ENTRY.c.subject == short_id_column(POLL, "P"))
+        & AUDIT_ENTRY.c.kind.like("poll.%")
+        & (AUDIT_ENTRY.c.kind != "poll.nudged")
     )
     query = (
-        sa.select(POLL, sa.func.count().label("entry_count"), sa.func.max(ENTRY.c.at).label("changed_at"))
-        .join(ENTRY, about_poll)
-        .where(POLL.c.group_id == group_id, POLL.c.closes_at > since, IS_WHOLE)
+        sa.select(
+            POLL,
+            sa.func.count().label("entry_count"),
+            sa.func.max(AUDIT_ENTRY.c.created_at).label("changed_at"),
+        )
+        .join(AUDIT_ENTRY, about_poll)
+        .where(POLL.c.group_id == group_id, POLL.c.closes_at > since, IS_TOP_LEVEL)
         .group_by(POLL.c.id)
         .order_by(POLL.c.closes_at, POLL.c.number)
     )

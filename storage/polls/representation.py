@@ -13,25 +13,25 @@ from sqlmodel import select
 
 from storage.members import memberships, role_mappings, sync_state
 from storage.members.role_mappings import RoleMapping
-from storage.polls.ballots import BALLOT, TURNOUT
+from storage.polls.ballots import BALLOT, SECRET_VOTER
 from storage.polls.polls import POLL
-from storage.polls.voter_rolls import ROLL, RollRow, has_number
+from storage.polls.voter_rolls import ROLL_ENTRY, RollEntryRow, is_participant
 
 if TYPE_CHECKING:
     from storage.db.session import Session
 
 
-def choices(session: Session, group_id: int, seat_id: int) -> list[RoleMapping]:
+def list_other_mappings(session: Session, group_id: int, membership_id: int) -> list[RoleMapping]:
     """List the other role mappings that a member can still choose to represent."""
-    member = memberships.find_member(session, seat_id)
-    if member is None or not member.held_by:
+    member = memberships.find_member(session, membership_id)
+    if member is None or not member.platform_role_id:
         return []
-    others = sync_state.roles_of(session, member.person_id) - {member.held_by}
+    others = sync_state.get_platform_roles(session, member.person_id) - {member.platform_role_id}
     if not others:
         return []
     voted = (
-        sa.exists().where(votes.c.poll_id == POLL.c.id, votes.c.membership_id == seat_id)
-        for votes in (BALLOT, TURNOUT)
+        sa.exists().where(votes.c.poll_id == POLL.c.id, votes.c.membership_id == membership_id)
+        for votes in (BALLOT, SECRET_VOTER)
     )
     counted = sa.select(POLL.c.id).where(POLL.c.group_id == group_id, POLL.c.state != "open", sa.or_(*voted))
     if session.scalar(counted.limit(1)) is not None:
@@ -39,25 +39,25 @@ def choices(session: Session, group_id: int, seat_id: int) -> list[RoleMapping]:
     return [
         mapping
         for mapping in role_mappings.list_for_group(session, group_id)
-        if mapping.mark in others and mapping.stakeholder
+        if mapping.platform_role_id in others and mapping.stakeholder
     ]
 
 
 def _match_entry(poll_id: int, number: int) -> sa.ColumnElement[bool]:
-    return (ROLL.c.poll_id == poll_id) & has_number(poll_id, number)
+    return (ROLL_ENTRY.c.poll_id == poll_id) & is_participant(poll_id, number)
 
 
-def roles_in(session: Session, poll_id: int, number: int) -> tuple[str, ...]:
+def get_roll_roles(session: Session, poll_id: int, number: int) -> tuple[str, ...]:
     """Return the platform roles that a voter had when the poll opened, as far as they are known."""
-    return session.scalar(select(RollRow.roles).where(_match_entry(poll_id, number))) or ()
+    return session.scalar(select(RollEntryRow.roles).where(_match_entry(poll_id, number))) or ()
 
 
-def limit_roles(session: Session, poll_id: int, number: int, possible: Collection[str]) -> None:
+def limit_roll_roles(session: Session, poll_id: int, number: int, possible: Collection[str]) -> None:
     """Limit the roles of a voter who joined the roll late to those that they could have had at the opening."""
-    roles = tuple(role for role in roles_in(session, poll_id, number) if role in possible)
-    session.exec(sa.update(RollRow).where(_match_entry(poll_id, number)).values(roles=roles))
+    roles = tuple(role for role in get_roll_roles(session, poll_id, number) if role in possible)
+    session.exec(sa.update(RollEntryRow).where(_match_entry(poll_id, number)).values(roles=roles))
 
 
-def move(session: Session, poll_id: int, number: int, stakeholder: str) -> None:
+def set_roll_stakeholder(session: Session, poll_id: int, number: int, stakeholder: str) -> None:
     """Change a voter's stakeholder group on the roll of an open poll."""
-    session.exec(sa.update(RollRow).where(_match_entry(poll_id, number)).values(stakeholder=stakeholder))
+    session.exec(sa.update(RollEntryRow).where(_match_entry(poll_id, number)).values(stakeholder=stakeholder))

@@ -20,16 +20,16 @@ from sqlmodel import Field, col, select
 from bot.errors import CommandError, ErrorCode
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from storage.db.base import Model, StoredText, table
+from storage.db.base import Model, StoredText, get_table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
-from storage.polls.ballots import TURNED_OUT, TURNOUT, TurnoutRow
+from storage.polls.ballots import SECRET_VOTER, VOTED_SECRETLY, SecretVoter
 from storage.polls.polls import PollRow
-from storage.polls.states import PollStatus, Visibility
-from storage.polls.voter_rolls import ROLL
+from storage.polls.states import PollStatus, VoteVisibility
+from storage.polls.voter_rolls import ROLL_ENTRY
 
 
-class PollSecretRow(Model, table=True):
+class PollSecret(Model, table=True):
     """The secret of an open secret poll, from which its tags and its encryption key are derived."""
 
     __tablename__ = "poll_secret"
@@ -38,7 +38,7 @@ class PollSecretRow(Model, table=True):
     secret: StoredText
 
 
-class SecretBallotRow(Model, table=True):
+class SecretBallot(Model, table=True):
     """An encrypted choice, under a tag that does not reveal the voter."""
 
     __tablename__ = "secret_ballot"
@@ -49,28 +49,28 @@ class SecretBallotRow(Model, table=True):
     choice: StoredText
 
 
-SECRET = table(PollSecretRow)
-SECRET_BALLOT = table(SecretBallotRow)
-LENGTH = 160
+POLL_SECRET = get_table(PollSecret)
+SECRET_BALLOT = get_table(SecretBallot)
+PADDED_LENGTH = 160
 """The length in characters to which each choice is padded, so that its size reveals nothing. No choice is longer."""
-NONCE = 12
+NONCE_BYTES = 12
 """The length of a nonce, in bytes."""
-CHUNK = 500
+BATCH_SIZE = 500
 """The number of ballots that are read at once. It bounds memory, and is below every limit on bound parameters."""
 
 
-@sa.event.listens_for(SECRET, "after_create")
+@sa.event.listens_for(POLL_SECRET, "after_create")
 def _set_unlogged(_table: sa.Table, connection: sa.Connection, **_options: object) -> None:
     if connection.dialect.name == "postgresql":
-        connection.execute(sa.text(f"ALTER TABLE {SECRET.name} SET UNLOGGED"))
+        connection.execute(sa.text(f"ALTER TABLE {POLL_SECRET.name} SET UNLOGGED"))
 
 
-def tag(secret: str, seat_id: int) -> str:
+def compute_tag(secret: str, membership_id: int) -> str:
     """Compute the tag of a membership's ballot. Without the secret, it cannot be traced to the membership."""
-    return hmac.digest(secret.encode(), f"tag|{seat_id}".encode(), "sha256").hex()
+    return hmac.digest(secret.encode(), f"tag|{membership_id}".encode(), "sha256").hex()
 
 
-class Cipher:
+class BallotCipher:
     """AES-GCM with a key derived from the poll's secret. A choice can be decrypted only under its own tag."""
 
     def __init__(self, secret: str) -> None:
@@ -78,30 +78,30 @@ class Cipher:
 
         self._cipher = AESGCM(sha256(f"choice|{secret}".encode()).digest())
 
-    def sealed(self, choice: str, tag: str, once: str) -> str:
+    def encrypt(self, choice: str, tag: str, nonce_seed: str) -> str:
         """Encrypt a choice. The nonce is derived from `nonce_seed`, which must never be reused."""
-        nonce = sha256(once.encode()).digest()[:NONCE]
+        nonce = sha256(nonce_seed.encode()).digest()[:NONCE_BYTES]
         return base64.b64encode(
-            nonce + self._cipher.encrypt(nonce, choice.ljust(LENGTH).encode(), tag.encode())
+            nonce + self._cipher.encrypt(nonce, choice.ljust(PADDED_LENGTH).encode(), tag.encode())
         ).decode()
 
-    def opened(self, sealed: str, tag: str) -> str:
+    def decrypt(self, ciphertext: str, tag: str) -> str:
         """Decrypt a choice."""
-        raw = base64.b64decode(sealed)
-        return self._cipher.decrypt(raw[:NONCE], raw[NONCE:], tag.encode()).decode().rstrip()
+        raw = base64.b64decode(ciphertext)
+        return self._cipher.decrypt(raw[:NONCE_BYTES], raw[NONCE_BYTES:], tag.encode()).decode().rstrip()
 
 
-def keep_secret(session: Session, poll_id: int, secret: str) -> None:
+def add_secret(session: Session, poll_id: int, secret: str) -> None:
     """Store the secret of a poll that opens."""
     session.changes_secrets = True
-    session.add(PollSecretRow(poll_id=poll_id, secret=secret))
+    session.add(PollSecret(poll_id=poll_id, secret=secret))
 
 
 # Every secret vote runs this statement, so it is built once.
-_SECRET_OF = select(PollSecretRow.secret).where(PollSecretRow.poll_id == sa.bindparam("poll_id"))
+_SECRET_OF = select(PollSecret.secret).where(PollSecret.poll_id == sa.bindparam("poll_id"))
 
 
-def secret_of(session: Session, poll_id: int) -> str | None:
+def find_secret(session: Session, poll_id: int) -> str | None:
     """Return a poll's secret, or None if the poll is not secret, has not opened or has ended."""
     return session.exec(_SECRET_OF, params={"poll_id": poll_id}).first()
 
@@ -112,7 +112,7 @@ def _get_secret(session: Session, poll_id: int) -> str:
     Raises:
         CommandError: The secret is missing. It will soon be restored, or everyone will be asked to vote again.
     """
-    secret = secret_of(session, poll_id)
+    secret = find_secret(session, poll_id)
     if secret is None:
         raise CommandError(
             Text("This secret ballot cannot take votes right now. Try again in a minute."), ErrorCode.BUSY
@@ -120,119 +120,142 @@ def _get_secret(session: Session, poll_id: int) -> str:
     return secret
 
 
-def cast(
-    session: Session, poll_id: int, seat_id: int, choice: str, once: str, *, is_final: bool = False
+def cast_secret_ballot(
+    session: Session,
+    poll_id: int,
+    membership_id: int,
+    choice: str,
+    nonce_seed: str,
+    *,
+    is_final: bool = False,
 ) -> None:
     """Store the membership's ballot. `nonce_seed` is a new key. The caller checks that there is no final ballot yet."""
     secret = _get_secret(session, poll_id)
-    own_tag = tag(secret, seat_id)
+    own_tag = compute_tag(secret, membership_id)
     session.exec(
-        insert_or_ignore(session, TurnoutRow, on=("poll_id", "membership_id")),
-        params={"poll_id": poll_id, "membership_id": seat_id, "is_final": is_final},
+        insert_or_ignore(session, SecretVoter, on=("poll_id", "membership_id")),
+        params={"poll_id": poll_id, "membership_id": membership_id, "is_final": is_final},
     )
     session.exec(
-        upsert(session, SecretBallotRow),
-        params={"poll_id": poll_id, "tag": own_tag, "choice": Cipher(secret).sealed(choice, own_tag, once)},
+        upsert(session, SecretBallot),
+        params={
+            "poll_id": poll_id,
+            "tag": own_tag,
+            "choice": BallotCipher(secret).encrypt(choice, own_tag, nonce_seed),
+        },
     )
 
 
-def remove(session: Session, poll_id: int, seat_id: int) -> None:
+def delete_secret_ballot(session: Session, poll_id: int, membership_id: int) -> None:
     """Delete a membership's ballot, and the fact that it voted."""
-    own_tag = tag(_get_secret(session, poll_id), seat_id)
-    voter = col(TurnoutRow.poll_id) == poll_id, col(TurnoutRow.seat_id) == seat_id
-    ballot = col(SecretBallotRow.poll_id) == poll_id, col(SecretBallotRow.tag) == own_tag
-    session.exec(sa.delete(TurnoutRow).where(*voter))
-    session.exec(sa.delete(SecretBallotRow).where(*ballot))
+    own_tag = compute_tag(_get_secret(session, poll_id), membership_id)
+    voter = col(SecretVoter.poll_id) == poll_id, col(SecretVoter.membership_id) == membership_id
+    ballot = col(SecretBallot.poll_id) == poll_id, col(SecretBallot.tag) == own_tag
+    session.exec(sa.delete(SecretVoter).where(*voter))
+    session.exec(sa.delete(SecretBallot).where(*ballot))
 
 
-def move(session: Session, poll_id: int, old_seat_id: int, new_seat_id: int, once: str) -> None:
+def move_secret_ballot(
+    session: Session, poll_id: int, old_membership_id: int, new_membership_id: int, nonce_seed: str
+) -> None:
     """Move a ballot to another membership. If that membership has a final ballot, the moved one is discarded."""
-    choice, was_final = _decrypt(session, poll_id, old_seat_id), is_final(session, poll_id, old_seat_id)
-    remove(session, poll_id, old_seat_id)
-    if not is_final(session, poll_id, new_seat_id):
-        remove(session, poll_id, new_seat_id)
-        cast(session, poll_id, new_seat_id, choice, once, is_final=was_final)
+    choice, was_final = (
+        _decrypt(session, poll_id, old_membership_id),
+        is_final(session, poll_id, old_membership_id),
+    )
+    delete_secret_ballot(session, poll_id, old_membership_id)
+    if not is_final(session, poll_id, new_membership_id):
+        delete_secret_ballot(session, poll_id, new_membership_id)
+        cast_secret_ballot(session, poll_id, new_membership_id, choice, nonce_seed, is_final=was_final)
 
 
-def set_final(session: Session, group: int, seat: int) -> None:
+def set_final(session: Session, group_id: int, membership_id: int) -> None:
     """Make the membership's ballots in open polls final, because the membership passes to another person."""
-    not_ended = select(PollRow.id).where(PollRow.group_id == group, col(PollRow.ended_at).is_(None))
-    own = col(TurnoutRow.poll_id).in_(not_ended), col(TurnoutRow.seat_id) == seat
-    session.exec(sa.update(TurnoutRow).where(*own).values(is_final=True))
+    not_ended = select(PollRow.id).where(PollRow.group_id == group_id, col(PollRow.ended_at).is_(None))
+    own = col(SecretVoter.poll_id).in_(not_ended), col(SecretVoter.membership_id) == membership_id
+    session.exec(sa.update(SecretVoter).where(*own).values(is_final=True))
 
 
-def is_final(session: Session, poll_id: int, seat_id: int) -> bool:
+def is_final(session: Session, poll_id: int, membership_id: int) -> bool:
     """Return whether the membership has a ballot that nobody can read or change."""
-    query = select(TurnoutRow.is_final).where(TurnoutRow.poll_id == poll_id, TurnoutRow.seat_id == seat_id)
+    query = select(SecretVoter.is_final).where(
+        SecretVoter.poll_id == poll_id, SecretVoter.membership_id == membership_id
+    )
     return bool(session.exec(query).first())
 
 
-def read_own_choice(session: Session, poll_id: int, seat_id: int, auth: AuthLevel) -> str:
+def read_own_choice(session: Session, poll_id: int, membership_id: int, auth: AuthLevel) -> str:
     """Return a voter's own choice. This is the only way to read a single secret ballot.
 
     It is empty without a ballot, after the close, for a final ballot, and below `AuthLevel.REPORTED_SESSION`.
     """
-    if auth < AuthLevel.REPORTED_SESSION or is_final(session, poll_id, seat_id):
+    if auth < AuthLevel.REPORTED_SESSION or is_final(session, poll_id, membership_id):
         return ""
-    return _decrypt(session, poll_id, seat_id)
+    return _decrypt(session, poll_id, membership_id)
 
 
-def _decrypt(session: Session, poll_id: int, seat_id: int) -> str:
-    secret = secret_of(session, poll_id)
+def _decrypt(session: Session, poll_id: int, membership_id: int) -> str:
+    secret = find_secret(session, poll_id)
     if secret is None:
         return ""
-    own_tag = tag(secret, seat_id)
-    own = SecretBallotRow.poll_id == poll_id, SecretBallotRow.tag == own_tag
-    ciphertext = session.exec(select(SecretBallotRow.choice).where(*own)).first()
-    return Cipher(secret).opened(ciphertext, own_tag) if ciphertext else ""
+    own_tag = compute_tag(secret, membership_id)
+    own = SecretBallot.poll_id == poll_id, SecretBallot.tag == own_tag
+    ciphertext = session.exec(select(SecretBallot.choice).where(*own)).first()
+    return BallotCipher(secret).decrypt(ciphertext, own_tag) if ciphertext else ""
 
 
-def all_choices(session: Session, poll_id: int) -> Iterator[tuple[str, str]]:
+def iter_choices(session: Session, poll_id: int) -> Iterator[tuple[str, str]]:
     """Yield (stakeholder group, choice) for every ballot. Use it only for the final count.
 
     Raises:
         RuntimeError: The ballot of someone who voted is missing, so no result may be published.
     """
     secret = _get_secret(session, poll_id)
-    cipher = Cipher(secret)
-    voters = sa.select(TURNOUT.c.seat_id, ROLL.c.stakeholder).join_from(TURNOUT, ROLL, TURNED_OUT)
-    ballots = select(SecretBallotRow.tag, SecretBallotRow.choice).where(SecretBallotRow.poll_id == poll_id)
-    with session.exec(voters.where(TURNOUT.c.poll_id == poll_id).order_by(TURNOUT.c.seat_id)) as rows:
-        for chunk in rows.partitions(CHUNK):
-            stakeholders = {tag(secret, membership_id): stakeholder for membership_id, stakeholder in chunk}
+    cipher = BallotCipher(secret)
+    voters = sa.select(SECRET_VOTER.c.membership_id, ROLL_ENTRY.c.stakeholder).join_from(
+        SECRET_VOTER, ROLL_ENTRY, VOTED_SECRETLY
+    )
+    ballots = select(SecretBallot.tag, SecretBallot.choice).where(SecretBallot.poll_id == poll_id)
+    with session.exec(
+        voters.where(SECRET_VOTER.c.poll_id == poll_id).order_by(SECRET_VOTER.c.membership_id)
+    ) as rows:
+        for chunk in rows.partitions(BATCH_SIZE):
+            stakeholders = {
+                compute_tag(secret, membership_id): stakeholder for membership_id, stakeholder in chunk
+            }
             # Sorted, so that a server that logs parameters does not see the tags in the order of the memberships.
-            query = ballots.where(col(SecretBallotRow.tag).in_(sorted(stakeholders)))
+            query = ballots.where(col(SecretBallot.tag).in_(sorted(stakeholders)))
             choices = dict(session.exec(query).all())
             for own_tag, stakeholder in stakeholders.items():
                 if own_tag not in choices:
                     raise RuntimeError("a secret ballot is missing")
-                yield stakeholder, cipher.opened(choices[own_tag], own_tag)
+                yield stakeholder, cipher.decrypt(choices[own_tag], own_tag)
 
 
-def empty(session: Session, poll_id: int) -> None:
+def clear_ballots(session: Session, poll_id: int) -> None:
     """Delete a poll's ballots and turnout, so that everyone must vote again."""
-    session.exec(sa.delete(SecretBallotRow).where(col(SecretBallotRow.poll_id) == poll_id))
-    session.exec(sa.delete(TurnoutRow).where(col(TurnoutRow.poll_id) == poll_id))
+    session.exec(sa.delete(SecretBallot).where(col(SecretBallot.poll_id) == poll_id))
+    session.exec(sa.delete(SecretVoter).where(col(SecretVoter.poll_id) == poll_id))
 
 
-def renew(session: Session, poll_id: int, secret: str) -> None:
+def renew_secret(session: Session, poll_id: int, secret: str) -> None:
     """Restart a poll under a new secret, after its ballots or its old secret were lost."""
-    empty(session, poll_id)
-    session.exec(sa.delete(PollSecretRow).where(col(PollSecretRow.poll_id) == poll_id))
-    keep_secret(session, poll_id, secret)
+    clear_ballots(session, poll_id)
+    session.exec(sa.delete(PollSecret).where(col(PollSecret.poll_id) == poll_id))
+    add_secret(session, poll_id, secret)
 
 
-def destroy(session: Session, poll_id: int) -> None:
+def destroy_secret(session: Session, poll_id: int) -> None:
     """Delete a poll's secret and ballots, also from the database files. The turnout is kept."""
     session.changes_secrets = True
-    session.exec(sa.delete(SecretBallotRow).where(col(SecretBallotRow.poll_id) == poll_id))
-    session.exec(sa.delete(PollSecretRow).where(col(PollSecretRow.poll_id) == poll_id))
+    session.exec(sa.delete(SecretBallot).where(col(SecretBallot.poll_id) == poll_id))
+    session.exec(sa.delete(PollSecret).where(col(PollSecret.poll_id) == poll_id))
 
 
-def lost(session: Session) -> list[str]:
+def list_polls_without_secret(session: Session) -> list[str]:
     """List the keys of the open secret polls whose secret is missing."""
-    has_secret = sa.exists().where(col(PollSecretRow.poll_id) == PollRow.id)
+    has_secret = sa.exists().where(col(PollSecret.poll_id) == PollRow.id)
     query = select(PollRow.key).where(
-        PollRow.state == PollStatus.OPEN, PollRow.visibility == Visibility.SECRET
+        PollRow.state == PollStatus.OPEN, PollRow.visibility == VoteVisibility.SECRET
     )
     return list(session.exec(query.where(~has_secret)))

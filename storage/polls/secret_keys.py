@@ -14,12 +14,12 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
-from storage.db.database import PRIVATE
+from storage.db.database import PRIVATE_FILE_MODE
 
 if TYPE_CHECKING:
     from storage.db.database import Database
 
-KEYS = ".keys"
+KEY_FILE_SUFFIX = ".keys"
 """The suffix of the file."""
 _SELECT_ALL = "SELECT poll_id, secret FROM poll_secret"
 _RESTORE = """INSERT INTO poll_secret (poll_id, secret)
@@ -27,7 +27,7 @@ _RESTORE = """INSERT INTO poll_secret (poll_id, secret)
  ON CONFLICT DO NOTHING"""
 
 
-def keep(database: Database, connection: Any) -> bool:
+def sync_key_file(database: Database, connection: Any) -> bool:
     """Restore missing secrets from the file, then copy the table to the file. Return whether the file changed.
 
     This also removes the secrets of ended polls from the file. `connection` must be in autocommit mode.
@@ -49,7 +49,7 @@ def _fetch_secrets(connection: Any) -> dict[str, str]:
 
 @contextmanager
 def _lock_file(database: Database) -> Iterator[int]:
-    file = os.open(database.beside(KEYS), os.O_RDWR | os.O_CREAT, PRIVATE)
+    file = os.open(database.get_sidecar_path(KEY_FILE_SUFFIX), os.O_RDWR | os.O_CREAT, PRIVATE_FILE_MODE)
     try:
         fcntl.flock(file, fcntl.LOCK_EX)
         yield file

@@ -12,7 +12,7 @@ class PollStatus(StrEnum):
     WITHDRAWN = "withdrawn"
 
 
-class Visibility(StrEnum):
+class VoteVisibility(StrEnum):
     """Which votes can be seen, and when. It is fixed when the poll opens."""
 
     OPEN = "open"
@@ -23,14 +23,14 @@ class Visibility(StrEnum):
     """Individual votes are never visible."""
 
 
-class Reasons(StrEnum):
+class ReasonPolicy(StrEnum):
     """Whether a vote needs a reason."""
 
     OPTIONAL = "optional"
     REQUIRED = "required"
 
 
-class ChangeKind(StrEnum):
+class PollChangeKind(StrEnum):
     """The kinds of change to a poll that are announced to everyone."""
 
     AMENDED = "amended"
@@ -38,7 +38,7 @@ class ChangeKind(StrEnum):
     """Only the spelling was changed, and the votes were kept."""
     TRANSLATED = "translated"
     EXTENDED = "extended"
-    PUT_OFF = "put off"
+    POSTPONED = "put off"
     """The close was postponed because of an objection on the last day."""
     RENEWED = "renewed"
     """Votes were lost, and everyone votes again."""
@@ -46,17 +46,17 @@ class ChangeKind(StrEnum):
     REOPENED = "reopened"
     UNDONE = "undone"
     """The poll was undone before anyone voted."""
-    NOBODY = "nobody"
+    NO_VOTERS = "nobody"
     """The poll could not open because nobody was eligible to vote."""
-    UNSAFE = "unsafe"
+    TOO_FEW_FOR_SECRECY = "unsafe"
     """The poll could not open because there were too few voters for a secret ballot."""
-    CHARTER = "charter"
+    CHARTER_CONFLICT = "charter"
     """The poll could not open because the group's new charter does not allow it."""
     UNANSWERED = "unanswered"
     """The check-in did not open because nobody answered its last rounds."""
 
 
-class OffReason(StrEnum):
+class ExclusionReason(StrEnum):
     """Why a person on a voter roll does not take part."""
 
     NONE = ""

@@ -23,25 +23,25 @@ from sqlalchemy.sql.functions import FunctionElement
 from sqlmodel import Field
 
 from bot.frozen import frozen
-from storage.db.base import Model, StoredStrings, StoredText, enum, strings_column
+from storage.db.base import Model, StoredStrings, StoredText, enum_column, strings_column
 from storage.polls.states import PollStatus
 from storage.polls.translations import Translations, parse_translations
 
-EVERYBODY: Final = ""
+ALL_LANGUAGES: Final = ""
 """The language code for the texts that all voters read."""
-_MOST_SHOWN: Final = 20
+_MAX_BUTTON_VERSIONS: Final = 20
 """The number of later edits after which a button expires, even if none of them changed its meaning."""
 _as_json: Final = json.JSONEncoder(sort_keys=True, check_circular=False).encode
 _as_stored: Final = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
-def digest_of(*texts: object) -> str:
+def compute_digest(*texts: object) -> str:
     """Hash texts to 16 characters (96 bits of SHA-256 over their JSON), which is all that fits on a button."""
     return urlsafe_b64encode(sha256(_as_json(texts).encode()).digest()[:12]).decode()
 
 
 @frozen
-class Readings:
+class TextVersions:
     """The digests that a poll lists."""
 
     current: Mapping[str, str]
@@ -51,28 +51,28 @@ class Readings:
     shown: Mapping[str, Sequence[str]]
     """The digests on buttons, newest first, each with the languages whose translation has changed since."""
 
-    def counts(self, digest: str) -> bool:
+    def is_counted(self, digest: str) -> bool:
         """Return whether a ballot with this digest counts."""
         return digest in self.current.values() or digest in self.older
 
-    def of_voter(self, languages: Iterable[str]) -> str:
+    def get_voter_digest(self, languages: Iterable[str]) -> str:
         """Return the digest for a voter who reads these languages, in order of preference."""
         for language in languages:
             if language in self.current:
                 return self.current[language]
-        return self.current[EVERYBODY]
+        return self.current[ALL_LANGUAGES]
 
     def is_current(self, shown: str, languages: Iterable[str]) -> bool:
         """Return whether a button with this digest still means the same to a reader of these languages."""
         return shown in self.shown and set(self.shown[shown]).isdisjoint(languages)
 
-    def after(self, current: Mapping[str, str], shown: str, changed: str | None) -> Readings:
+    def after_edit(self, current: Mapping[str, str], shown: str, changed: str | None) -> TextVersions:
         """Return the digests after an edit.
 
         `changed` is the language whose readers must vote again, `ALL_LANGUAGES` for all voters, or None for none.
         """
-        if changed == EVERYBODY:
-            return Readings(current, {}, {shown: ()})
+        if changed == ALL_LANGUAGES:
+            return TextVersions(current, {}, {shown: ()})
         counted = {**self.older, **{digest: language for language, digest in self.current.items()}}
         older = {
             digest: language
@@ -81,24 +81,24 @@ class Readings:
         }
         buttons = {
             digest: sorted({*since, changed}) if changed else since
-            for digest, since in islice(self.shown.items(), _MOST_SHOWN)
+            for digest, since in islice(self.shown.items(), _MAX_BUTTON_VERSIONS)
             if digest != shown
         }
-        return Readings(current, older, {shown: (), **buttons})
+        return TextVersions(current, older, {shown: (), **buttons})
 
 
 @lru_cache(maxsize=1024)  # Many people read the same poll, and its hundred items.
-def read(stored: str) -> Readings:
+def parse_text_versions(stored: str) -> TextVersions:
     """Parse the `text_versions` column, which is empty until the poll opens."""
-    return Readings(**json.loads(stored)) if stored else Readings({}, {}, {})
+    return TextVersions(**json.loads(stored)) if stored else TextVersions({}, {}, {})
 
 
-def write(readings: Readings) -> str:
+def format_text_versions(versions: TextVersions) -> str:
     """Serialize digests for the `text_versions` column."""
-    return _as_stored({"current": readings.current, "older": readings.older, "shown": readings.shown})
+    return _as_stored({"current": versions.current, "older": versions.older, "shown": versions.shown})
 
 
-class Asked(Model):
+class ExtraPollTexts(Model):
     """The texts of a poll, other than its question, that are only stored and shown.
 
     To add one, declare it here and as a parameter of the poll commands. It can then be entered and edited,
@@ -109,25 +109,25 @@ class Asked(Model):
     link: StoredText = ""
 
     @staticmethod
-    def of(told: object) -> dict[str, Any]:
+    def extract(source: object) -> dict[str, Any]:
         """Return these fields of a poll or a command, by name."""
-        return {name: getattr(told, name) for name in Asked.model_fields}
+        return {name: getattr(source, name) for name in ExtraPollTexts.model_fields}
 
 
-class Texts(Asked):
+class PollTexts(ExtraPollTexts):
     """The columns of a poll from which its digests are computed."""
 
     id: int = Field(default=None, primary_key=True)
     key: StoredText = Field(unique=True)
-    part: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    item_number: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The number that an item has in the text, such as "35.2". Empty unless this is an item."""
-    state: PollStatus = enum(PollStatus)
+    state: PollStatus = enum_column(PollStatus)
     question: StoredText
     options: StoredStrings = strings_column()
     """Empty if the method defines the options."""
     translations: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The texts in other languages, as JSON: see `translations.py`."""
-    readings: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    text_versions: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The digests of the texts for which votes count, as JSON: see `TextVersions`."""
 
     @property
@@ -136,9 +136,9 @@ class Texts(Asked):
         return parse_translations(self.translations)
 
     @property
-    def digests(self) -> Readings:
+    def digests(self) -> TextVersions:
         """The digests of the texts for which votes count."""
-        return read(self.readings)
+        return parse_text_versions(self.text_versions)
 
     @property
     def digest(self) -> str:
@@ -159,6 +159,8 @@ def _compile_position(element: _Position, compiler: SQLCompiler, **options: Any)
     return f"{name}({compiler.process(element.clauses, **options)})"
 
 
-def lists(stored: str | sa.ColumnElement[str], digest: sa.ColumnElement[str]) -> sa.ColumnElement[bool]:
-    """Build the SQL equivalent of `Readings.counts`."""
+def contains_digest(
+    stored: str | sa.ColumnElement[str], digest: sa.ColumnElement[str]
+) -> sa.ColumnElement[bool]:
+    """Build the SQL equivalent of `TextVersions.is_counted`."""
     return _Position(stored, digest) > 0

@@ -15,10 +15,10 @@ import sqlalchemy as sa
 from pydantic import SkipValidation
 from sqlalchemy.types import TypeDecorator
 
-from bot.i18n.translated import Translated
+from bot.i18n.translated import TranslatedString
 
 
-class Said(TypedDict):
+class PollTranslation(TypedDict):
     """A poll's texts in one language. `text` is empty if it was not translated."""
 
     question: str
@@ -26,34 +26,34 @@ class Said(TypedDict):
     text: str
 
 
-Translations = Mapping[str, Said]
+Translations = Mapping[str, PollTranslation]
 """By language."""
 TranslatedText = Annotated[str, SkipValidation]
 """A field for one of `make_translated_columns`. Validation would turn a `Translated` into a plain string."""
 _Name = Literal["question", "text"]
-_END: Final = "\n"
+_SEPARATOR: Final = "\n"
 """Separates the translations from the original in `make_translated_columns`. The stored JSON contains no line break."""
 
 
 @lru_cache(maxsize=256)  # Many people read the same poll.
-def read(stored: str) -> Translations:
+def parse_translations(stored: str) -> Translations:
     """Parse the `translations` column."""
     parsed: Translations = json.loads(stored or "{}")
     return parsed
 
 
-def write(translations: Translations) -> str:
+def format_translations(translations: Translations) -> str:
     """Serialize translations for their column, which is empty if there are none."""
     return json.dumps(translations, ensure_ascii=False) if translations else ""
 
 
-def told(poll: Mapping[str, Any]) -> Mapping[str, Any]:
+def apply_translations(poll: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return a poll's column values with its question, text and options as `Translated` strings."""
     if not poll["translations"]:
         return poll
-    others = read(poll["translations"])
+    others = parse_translations(poll["translations"])
     options = tuple(
-        Translated(
+        TranslatedString(
             option,
             {language: texts["options"][index] for language, texts in others.items() if texts["options"]},
         )
@@ -63,16 +63,18 @@ def told(poll: Mapping[str, Any]) -> Mapping[str, Any]:
     return {**poll, "question": question, "text": text, "options": options}
 
 
-def _make_translated(first: str, name: _Name, others: Translations) -> str:
-    return Translated(first, {language: texts[name] for language, texts in others.items() if texts[name]})
+def _make_translated(original: str, name: _Name, others: Translations) -> str:
+    return TranslatedString(
+        original, {language: texts[name] for language, texts in others.items() if texts[name]}
+    )
 
 
 _NAMES: Final[tuple[_Name, ...]] = "question", "text"
 
 
-def columns(polls: sa.Table) -> tuple[sa.ColumnElement[str], ...]:
+def make_translated_columns(polls: sa.Table) -> tuple[sa.ColumnElement[str], ...]:
     """Build columns for the translated question and text, for statements that join a poll to something else."""
-    both = ((name, polls.c.translations + _END + polls.c[name]) for name in _NAMES)
+    both = ((name, polls.c.translations + _SEPARATOR + polls.c[name]) for name in _NAMES)
     return tuple(sa.type_coerce(text, _TranslatedText(name)).label(name) for name, text in both)
 
 
@@ -88,7 +90,7 @@ class _TranslatedText(TypeDecorator[str]):
 
     def result_processor(self, dialect: sa.Dialect, coltype: object) -> Callable[[str], str]:
         def parse(value: str) -> str:
-            stored, _, original = value.partition(_END)
-            return _make_translated(original, self.name, read(stored)) if stored else original
+            stored, _, original = value.partition(_SEPARATOR)
+            return _make_translated(original, self.name, parse_translations(stored)) if stored else original
 
         return parse

@@ -16,31 +16,39 @@ from sqlmodel import Field, col, func, select
 
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.db.base import Model, StoredStrings, StoredText, enum, personal_column, strings_column, table
+from storage.db.base import (
+    Model,
+    StoredStrings,
+    StoredText,
+    enum_column,
+    get_table,
+    personal_column,
+    strings_column,
+)
 from storage.db.session import Session
 from storage.groups.tables import (
     ACCOUNT,
-    BY_PERSON,
-    GONE,
     IS_ACTIVE,
     IS_CURRENT,
+    IS_DEACTIVATED,
     MEMBERSHIP,
     STAKEHOLDER,
-    is_new,
+    USE_CURRENT_INDEX,
+    is_new_member,
 )
 from storage.members import role_mappings
 from storage.members.memberships import ABSENCE
-from storage.polls.states import OffReason
+from storage.polls.states import ExclusionReason
 
 
-class RollRow(Model, table=True):
+class RollEntryRow(Model, table=True):
     """One membership on the voter roll of one poll."""
 
     __tablename__ = "roll_entry"
     __table_args__ = ({"sqlite_with_rowid": False},)
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
-    seat_id: int = personal_column(
+    membership_id: int = personal_column(
         Text("places on rolls"), kept=True, foreign_key="membership.id", primary_key=True
     )
     number: int
@@ -50,57 +58,65 @@ class RollRow(Model, table=True):
     affiliation: StoredText
     available: bool
     """False if the member is away for the whole poll."""
-    off: OffReason = enum(OffReason, default=OffReason.NONE, sa_column_kwargs={"server_default": ""})
-    off_seq: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
+    exclusion: ExclusionReason = enum_column(
+        ExclusionReason, default=ExclusionReason.NONE, sa_column_kwargs={"server_default": ""}
+    )
+    exclusion_seq: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """The audit entry that explains `exclusion`, or 0."""
-    stands_for: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
+    alternate_for: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """The participant for whom this alternate votes, or 0."""
     roles: StoredStrings = strings_column(sa_column_kwargs={"server_default": "[]"})
     """For a member by platform role, the roles that they can represent in this poll."""
 
 
-ROLL = table(RollRow)
-ON_ROLL = ROLL.c.off == OffReason.NONE
+ROLL_ENTRY = get_table(RollEntryRow)
+TAKES_PART = ROLL_ENTRY.c.exclusion == ExclusionReason.NONE
 """The entries that take part, including alternates."""
 # `polls.py` imports this module, so its table is only named here.
 _POLL = sa.table("poll", *(sa.column(name, sa.Integer) for name in ("id", "parent_id", "group_id"))).alias(
     "roll_poll"
 )
-_ASIDE, _NUMBERED = ROLL.alias("item_entry"), MEMBERSHIP.alias("numbered")
+_ITEM_ENTRY, _NUMBERED = ROLL_ENTRY.alias("item_entry"), MEMBERSHIP.alias("numbered")
 
 
-def roll_id(poll_id: int | sa.ColumnElement[int]) -> sa.ScalarSelect[int]:
+def select_roll_poll_id(poll_id: int | sa.ColumnElement[int]) -> sa.ScalarSelect[int]:
     """Select the id of the poll whose roll applies: the multipart poll for an item, and otherwise the poll itself."""
     owner_id = func.coalesce(_POLL.c.parent_id, _POLL.c.id)
     return sa.select(owner_id).where(_POLL.c.id == poll_id).scalar_subquery()
 
 
-def places_of(poll_id: int | sa.ColumnElement[int]) -> sa.ColumnElement[bool]:
+def is_roll_of(poll_id: int | sa.ColumnElement[int]) -> sa.ColumnElement[bool]:
     """Build the condition for a poll's roll. An item's own entries override those of its multipart poll."""
-    has_own = sa.exists().where(_ASIDE.c.poll_id == poll_id, _ASIDE.c.seat_id == ROLL.c.seat_id)
-    return ROLL.c.poll_id.in_([poll_id, roll_id(poll_id)]) & ((ROLL.c.poll_id == poll_id) | ~has_own)
+    has_own = sa.exists().where(
+        _ITEM_ENTRY.c.poll_id == poll_id, _ITEM_ENTRY.c.membership_id == ROLL_ENTRY.c.membership_id
+    )
+    return ROLL_ENTRY.c.poll_id.in_([poll_id, select_roll_poll_id(poll_id)]) & (
+        (ROLL_ENTRY.c.poll_id == poll_id) | ~has_own
+    )
 
 
-def has_number(poll_id: int, number: int) -> sa.ColumnElement[bool]:
+def is_participant(poll_id: int, number: int) -> sa.ColumnElement[bool]:
     """Build the condition for a participant's entries. It uses memberships, as the roll has no index on numbers."""
     group_id = sa.select(_POLL.c.group_id).where(_POLL.c.id == poll_id).scalar_subquery()
     membership_ids = sa.select(_NUMBERED.c.id).where(
         _NUMBERED.c.group_id == group_id, _NUMBERED.c.number == number
     )
-    return ROLL.c.seat_id.in_(membership_ids)
+    return ROLL_ENTRY.c.membership_id.in_(membership_ids)
 
 
-def stepped_aside(part_id: sa.ColumnElement[int], seat_id: int | sa.ColumnElement[int]) -> sa.Exists:
+def is_recused_from_item(
+    item_id: sa.ColumnElement[int], membership_id: int | sa.ColumnElement[int]
+) -> sa.Exists:
     """Build the condition that a membership is recused from this item alone."""
-    own = _ASIDE.c.poll_id == part_id, _ASIDE.c.seat_id == seat_id
-    return sa.exists().where(*own).correlate_except(_ASIDE)
+    own = _ITEM_ENTRY.c.poll_id == item_id, _ITEM_ENTRY.c.membership_id == membership_id
+    return sa.exists().where(*own).correlate_except(_ITEM_ENTRY)
 
 
-class Size(NamedTuple):
+class RollSize(NamedTuple):
     """The number of voters that a stakeholder group has on a roll, and how many of them are available."""
 
     stakeholder: str
-    seats: int
+    voters: int
     available: int
 
 
@@ -121,16 +137,20 @@ class RollSection(NamedTuple):
 
 
 _STAKEHOLDER_NAME = func.coalesce(STAKEHOLDER.c.name, "")
-_SEATS = MEMBERSHIP.outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
-_HAS_VOTE = MEMBERSHIP.c.votes & (MEMBERSHIP.c.role != Role.OBSERVER.value)
+_MEMBERS = MEMBERSHIP.outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
+_HAS_VOTE = MEMBERSHIP.c.can_vote & (MEMBERSHIP.c.role != Role.OBSERVER.value)
 
-Moment = datetime | sa.ColumnElement[datetime]
+DateTimeValue = datetime | sa.ColumnElement[datetime]
 
 
-def is_away(seat_id: sa.ColumnElement[int], opens: Moment, closes: Moment) -> sa.ColumnElement[bool]:
+def is_away(
+    membership_id: sa.ColumnElement[int], opens_at: DateTimeValue, closes_at: DateTimeValue
+) -> sa.ColumnElement[bool]:
     """Build the condition that a membership is away for a whole period."""
     return sa.exists().where(
-        ABSENCE.c.seat_id == seat_id, ABSENCE.c.since <= opens, ABSENCE.c.until >= closes
+        ABSENCE.c.membership_id == membership_id,
+        ABSENCE.c.starts_at <= opens_at,
+        ABSENCE.c.ends_at >= closes_at,
     )
 
 
@@ -141,42 +161,48 @@ def _can_vote(group_id: int) -> sa.ColumnElement[bool]:
 # Eligible voters
 
 
-def sizes_now(session: Session, group_id: int, opens: datetime, closes: datetime) -> list[Size]:
+def list_current_sizes(
+    session: Session, group_id: int, opens_at: datetime, closes_at: datetime
+) -> list[RollSize]:
     """Return the sizes of the roll of a poll that opens now."""
-    available = func.sum(sa.case((is_away(MEMBERSHIP.c.id, opens, closes), 0), else_=1))
+    available = func.sum(sa.case((is_away(MEMBERSHIP.c.id, opens_at, closes_at), 0), else_=1))
     name = (
         sa.select(STAKEHOLDER.c.name).where(STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id).scalar_subquery()
     )
     sizes = sa.select(func.coalesce(name, ""), func.count(), available).select_from(MEMBERSHIP)
     query = sizes.where(_can_vote(group_id)).group_by(MEMBERSHIP.c.stakeholder_id)
-    return [Size(*row) for row in session.exec(query).all()]
+    return [RollSize(*row) for row in session.exec(query).all()]
 
 
 def count_eligible_voters(session: Session, group_id: int) -> Counter[str]:
     """Count by stakeholder group who could vote in a poll that opens now, including unidentified role holders."""
-    sizes = sa.select(_STAKEHOLDER_NAME, func.count()).select_from(_SEATS)
-    query = sizes.where(_can_vote(group_id), BY_PERSON).group_by(_STAKEHOLDER_NAME)
+    sizes = sa.select(_STAKEHOLDER_NAME, func.count()).select_from(_MEMBERS)
+    query = sizes.where(_can_vote(group_id), USE_CURRENT_INDEX).group_by(_STAKEHOLDER_NAME)
     members: dict[str, int] = dict(session.exec(query).all())
     return Counter(members) + role_mappings.count_unseen_voters(session, group_id)
 
 
-def electorate(session: Session, group_id: int, opens: datetime, closes: datetime, new_from: datetime) -> int:
+def count_quorum_base(
+    session: Session, group_id: int, opens_at: datetime, closes_at: datetime, new_since: datetime
+) -> int:
     """Count the members on whom the quorum is based.
 
     Members who admitted themselves since `new_since` are left out. Members who were removed or made observers since
     then still count, so that nobody can decide alone by sending the others away.
     """
-    was_removed = MEMBERSHIP.c.removed & (MEMBERSHIP.c.until > new_from)
+    was_removed = MEMBERSHIP.c.removed & (MEMBERSHIP.c.ended_at > new_since)
     was_demoted = (
-        IS_CURRENT & (MEMBERSHIP.c.answered_at > new_from) & (MEMBERSHIP.c.since < MEMBERSHIP.c.answered_at)
+        IS_CURRENT
+        & (MEMBERSHIP.c.reviewed_at > new_since)
+        & (MEMBERSHIP.c.joined_at < MEMBERSHIP.c.reviewed_at)
     )
-    lost_vote = ~MEMBERSHIP.c.pending & ~GONE & sa.case((_HAS_VOTE, was_removed), else_=was_demoted)
+    lost_vote = ~MEMBERSHIP.c.pending & ~IS_DEACTIVATED & sa.case((_HAS_VOTE, was_removed), else_=was_demoted)
     query = select(func.count()).where(
         MEMBERSHIP.c.group_id == group_id,
         MEMBERSHIP.c.number
         > 0,  # Always true. It selects the index that reads memberships in their stored order.
-        ~is_new(new_from),
-        (_can_vote(group_id) & ~is_away(MEMBERSHIP.c.id, opens, closes)) | lost_vote,
+        ~is_new_member(new_since),
+        (_can_vote(group_id) & ~is_away(MEMBERSHIP.c.id, opens_at, closes_at)) | lost_vote,
     )
     return session.exec(query.select_from(MEMBERSHIP)).one()
 
@@ -185,7 +211,7 @@ def electorate(session: Session, group_id: int, opens: datetime, closes: datetim
 
 
 def _insert_voters(
-    poll_id: int, group_id: int, opens: datetime, closes: datetime, *conditions: sa.ColumnElement[bool]
+    poll_id: int, group_id: int, opens_at: datetime, closes_at: datetime, *conditions: sa.ColumnElement[bool]
 ) -> sa.Insert:
     """Build the statement that copies the memberships that can vote now onto a roll."""
     roles = sa.type_coerce(ACCOUNT.c.roles, sa.Text)
@@ -199,93 +225,111 @@ def _insert_voters(
         "role": MEMBERSHIP.c.role,
         "region": MEMBERSHIP.c.region,
         "affiliation": MEMBERSHIP.c.affiliation,
-        "available": ~is_away(MEMBERSHIP.c.id, opens, closes),
-        "roles": func.coalesce(sa.case((MEMBERSHIP.c.held_by != "", most_roles)), "[]"),
+        "available": ~is_away(MEMBERSHIP.c.id, opens_at, closes_at),
+        "roles": func.coalesce(sa.case((MEMBERSHIP.c.platform_role_id != "", most_roles)), "[]"),
     }
-    query = sa.select(*columns.values()).select_from(_SEATS).where(_can_vote(group_id), *conditions)
-    return sa.insert(ROLL).from_select(list(columns), query, include_defaults=False)
+    query = sa.select(*columns.values()).select_from(_MEMBERS).where(_can_vote(group_id), *conditions)
+    return sa.insert(ROLL_ENTRY).from_select(list(columns), query, include_defaults=False)
 
 
-def freeze(session: Session, poll_id: int, group_id: int, opens: datetime, closes: datetime) -> None:
+def freeze_roll(
+    session: Session, poll_id: int, group_id: int, opens_at: datetime, closes_at: datetime
+) -> None:
     """Put everyone who can vote now on a poll's roll."""
-    session.exec(_insert_voters(poll_id, group_id, opens, closes))
+    session.exec(_insert_voters(poll_id, group_id, opens_at, closes_at))
 
 
-def admit(
-    session: Session, poll_id: int, group_id: int, opens: datetime, closes: datetime, number: int
+def add_to_roll(
+    session: Session, poll_id: int, group_id: int, opens_at: datetime, closes_at: datetime, number: int
 ) -> RollEntry | None:
     """Add a participant to a frozen roll. Return None if they are already on it or cannot vote."""
     # Compare numbers: a member who left and rejoined has a new membership.
-    is_listed = sa.exists().where(ROLL.c.poll_id == poll_id, has_number(poll_id, number))
-    query = _insert_voters(poll_id, group_id, opens, closes, MEMBERSHIP.c.number == number, ~is_listed)
-    return by_number(session, poll_id, number) if session.exec(query).rowcount else None
+    is_listed = sa.exists().where(ROLL_ENTRY.c.poll_id == poll_id, is_participant(poll_id, number))
+    query = _insert_voters(poll_id, group_id, opens_at, closes_at, MEMBERSHIP.c.number == number, ~is_listed)
+    return find_by_number(session, poll_id, number) if session.exec(query).rowcount else None
 
 
-def remove(session: Session, poll_id: int, seat_id: int) -> None:
+def remove_from_roll(session: Session, poll_id: int, membership_id: int) -> None:
     """Delete a membership's roll entry. The caller has already deleted or moved its ballot."""
-    session.exec(sa.delete(RollRow).where(col(RollRow.poll_id) == poll_id, col(RollRow.seat_id) == seat_id))
+    session.exec(
+        sa.delete(RollEntryRow).where(
+            col(RollEntryRow.poll_id) == poll_id, col(RollEntryRow.membership_id) == membership_id
+        )
+    )
 
 
 # Reading a roll
 
-_PLACES = select(RollRow.stakeholder, RollRow.number, RollRow.available)
+_ENTRIES = select(RollEntryRow.stakeholder, RollEntryRow.number, RollEntryRow.available)
 
 
-def by_number(session: Session, poll_id: int, number: int) -> RollEntry | None:
+def find_by_number(session: Session, poll_id: int, number: int) -> RollEntry | None:
     """Return a participant's entry, whether or not they still take part."""
-    row = session.exec(_PLACES.where(RollRow.poll_id == poll_id, has_number(poll_id, number))).first()
+    row = session.exec(
+        _ENTRIES.where(RollEntryRow.poll_id == poll_id, is_participant(poll_id, number))
+    ).first()
     return RollEntry(*row) if row else None
 
 
-def of_seat(session: Session, poll_id: int, seat_id: int) -> RollEntry | None:
+def find_by_membership(session: Session, poll_id: int, membership_id: int) -> RollEntry | None:
     """Return a membership's entry. For an item, this is its entry on the roll of the multipart poll."""
-    row = session.exec(_PLACES.where(RollRow.poll_id == roll_id(poll_id), RollRow.seat_id == seat_id)).first()
+    row = session.exec(
+        _ENTRIES.where(
+            RollEntryRow.poll_id == select_roll_poll_id(poll_id), RollEntryRow.membership_id == membership_id
+        )
+    ).first()
     return RollEntry(*row) if row else None
 
 
-def stakeholder_of(session: Session, poll_id: int, seat_id: int) -> str:
+def get_stakeholder(session: Session, poll_id: int, membership_id: int) -> str:
     """Return the stakeholder group that a membership represents in a poll, or "" for none."""
-    entry = of_seat(session, poll_id, seat_id)
+    entry = find_by_membership(session, poll_id, membership_id)
     return entry.stakeholder if entry else ""
 
 
-def seat_on_roll(session: Session, poll_id: int, number: int) -> int | None:
+def find_voting_membership_id(session: Session, poll_id: int, number: int) -> int | None:
     """Return the membership with which a participant takes part, or None if they do not."""
-    query = select(RollRow.seat_id).where(RollRow.poll_id == poll_id, has_number(poll_id, number), ON_ROLL)
+    query = select(RollEntryRow.membership_id).where(
+        RollEntryRow.poll_id == poll_id, is_participant(poll_id, number), TAKES_PART
+    )
     return session.exec(query).first()
 
 
-def participants(session: Session, poll_id: int) -> list[RollSection]:
+def list_roll_sections(session: Session, poll_id: int) -> list[RollSection]:
     """List those who take part, grouped by stakeholder group and availability."""
-    section = ROLL.c.stakeholder, ROLL.c.available
+    section = ROLL_ENTRY.c.stakeholder, ROLL_ENTRY.c.available
     # Fetching thousands of rows would take three times as long.
-    joined = func.aggregate_strings(sa.cast(ROLL.c.number, sa.Text), ",")
-    query = sa.select(*section, joined).where(ROLL.c.poll_id == poll_id, ON_ROLL).group_by(*section)
+    joined = func.aggregate_strings(sa.cast(ROLL_ENTRY.c.number, sa.Text), ",")
+    query = sa.select(*section, joined).where(ROLL_ENTRY.c.poll_id == poll_id, TAKES_PART).group_by(*section)
     return [
         RollSection(stakeholder, available, [int(number) for number in numbers.split(",")])
         for stakeholder, available, numbers in session.exec(query).all()
     ]
 
 
-def shared_region(session: Session, poll_id: int, number: int, least: int) -> str | None:
+def find_shared_region(session: Session, poll_id: int, number: int, min_voters: int) -> str | None:
     """Return a participant's region, if they take part and at least `min_voters` people from there do."""
     query = (
         sa.select(MEMBERSHIP.c.region)
-        .join(ROLL, ROLL.c.seat_id == MEMBERSHIP.c.id)
-        .where(ROLL.c.poll_id == roll_id(poll_id), ON_ROLL, IS_CURRENT)
+        .join(ROLL_ENTRY, ROLL_ENTRY.c.membership_id == MEMBERSHIP.c.id)
+        .where(ROLL_ENTRY.c.poll_id == select_roll_poll_id(poll_id), TAKES_PART, IS_CURRENT)
         .group_by(MEMBERSHIP.c.region)
-        .having(func.count() >= least, func.count(sa.case((MEMBERSHIP.c.number == number, 1))) > 0)
+        .having(func.count() >= min_voters, func.count(sa.case((MEMBERSHIP.c.number == number, 1))) > 0)
     )
     return session.scalars(query).first()
 
 
-def established(session: Session, poll_id: int, new_from: datetime) -> list[int]:
+def list_established_voters(session: Session, poll_id: int, new_since: datetime) -> list[int]:
     """List the participants who take part, except those who admitted themselves since `new_since`."""
-    query = sa.select(ROLL.c.number).join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL.c.seat_id)
-    return list(session.scalars(query.where(ROLL.c.poll_id == poll_id, ON_ROLL, ~is_new(new_from))))
+    query = sa.select(ROLL_ENTRY.c.number).join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL_ENTRY.c.membership_id)
+    return list(
+        session.scalars(query.where(ROLL_ENTRY.c.poll_id == poll_id, TAKES_PART, ~is_new_member(new_since)))
+    )
 
 
 def count_removed(session: Session, poll_id: int) -> int:
     """Count the people on a roll who have since been removed from the group."""
-    query = select(func.count()).select_from(ROLL.join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL.c.seat_id))
-    return session.exec(query.where(ROLL.c.poll_id == poll_id, MEMBERSHIP.c.removed)).one()
+    query = select(func.count()).select_from(
+        ROLL_ENTRY.join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL_ENTRY.c.membership_id)
+    )
+    return session.exec(query.where(ROLL_ENTRY.c.poll_id == poll_id, MEMBERSHIP.c.removed)).one()

@@ -8,11 +8,11 @@ from typing import NamedTuple
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
-from storage.db.base import Model, StoredText, datetime_column, table
+from storage.db.base import Model, StoredText, datetime_column, get_table
 from storage.db.session import Session
-from storage.engine.dead_letters import GIVEN_UP
+from storage.engine.dead_letters import IS_FAILED
 from storage.engine.outbox import OUTBOX
-from storage.groups.tables import IS_COORDINATOR, in_own_groups
+from storage.groups.tables import IS_COORDINATOR, select_in_own_groups
 
 
 class Rotation(Model, table=True):
@@ -33,15 +33,15 @@ class Rotation(Model, table=True):
     pool: StoredText
     """The ids of the stakeholder groups that take part, or empty for all."""
     share: StoredText
-    holders: int
+    holders_per_turn: int
     seed: StoredText
     """The seed that breaks ties in the order."""
     created_at: datetime = datetime_column()
     ended: bool = False
-    badge: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    platform_role: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The address of a role or user group that moves with each turn. `platform_role_name` is like "@facilitator"."""
-    badge_name: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    people: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    platform_role_name: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    participants: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The numbers of the participants, if they were named individually. Otherwise `pool` applies."""
     draw_pool: StoredText = ""
     """The participants of the latest draw, in their announced order."""
@@ -49,48 +49,48 @@ class Rotation(Model, table=True):
     """The sources of randomness of the latest draw, one on each line."""
     draw_values: StoredText = ""
     """The numbers from those sources, or empty until they are known."""
-    drawn: StoredText = ""
+    drawn_order: StoredText = ""
     """The order that resulted from the latest completed draw."""
-    draw_limit: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
+    affiliation_limit: int = Field(default=0, sa_column_kwargs={"server_default": sa.text("0")})
     """How many people of one organisation may have a turn before everyone else has had one, or 0 for no limit."""
-    draw_together: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
+    draw_affiliations: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     """The participants of each organisation that exceeds `affiliation_limit`, one organisation on each line."""
 
     @property
-    def short(self) -> str:
+    def short_id(self) -> str:
         """The id that people type."""
         return f"R-{self.number}"
 
 
-ROTA = table(Rotation)
+ROTATION = get_table(Rotation)
 
 
 @lru_cache(maxsize=64)  # It is called for each of thousands of members.
-def numbers(joined: str) -> tuple[int, ...]:
+def parse_numbers(text: str) -> tuple[int, ...]:
     """Parse a comma-separated list of numbers."""
-    return tuple(map(int, joined.split(","))) if joined else ()
+    return tuple(map(int, text.split(","))) if text else ()
 
 
-def joined(values: Iterable[int]) -> str:
+def format_numbers(values: Iterable[int]) -> str:
     """Format numbers as a comma-separated list."""
     return ",".join(map(str, values))
 
 
-def by_number(session: Session, group_id: int, number: int) -> Rotation | None:
+def find_by_number(session: Session, group_id: int, number: int) -> Rotation | None:
     """Return the group's rotation with this number, or None."""
     return session.exec(
         select(Rotation).where(Rotation.group_id == group_id, Rotation.number == number)
     ).first()
 
 
-def by_key(session: Session, key: str) -> Rotation | None:
+def find_by_key(session: Session, key: str) -> Rotation | None:
     """Return the rotation with this key in any group, or None."""
     return session.exec(select(Rotation).where(Rotation.key == key)).first()
 
 
-def get_by_id(session: Session, rota_id: int) -> Rotation:
+def get_by_id(session: Session, rotation_id: int) -> Rotation:
     """Return the rotation with this id, which must exist."""
-    return session.get_one(Rotation, rota_id)
+    return session.get_one(Rotation, rotation_id)
 
 
 def list_rotations(session: Session, group_id: int) -> list[Rotation]:
@@ -105,7 +105,7 @@ def list_active(session: Session, group_id: int) -> list[Rotation]:
     return [rotation for rotation in list_rotations(session, group_id) if not rotation.ended]
 
 
-class Undelivered(NamedTuple):
+class FailedRoleSync(NamedTuple):
     """A platform role that the bot was not allowed to assign."""
 
     group_id: int
@@ -114,13 +114,15 @@ class Undelivered(NamedTuple):
     name: str
 
 
-_IS_REFUSED = (OUTBOX.c.address == ROTA.c.badge) & GIVEN_UP & ~ROTA.c.ended
-BADGE_REFUSED = in_own_groups(ROTA, IS_COORDINATOR).join(OUTBOX, _IS_REFUSED)
+_IS_REFUSED = (OUTBOX.c.address == ROTATION.c.platform_role) & IS_FAILED & ~ROTATION.c.ended
+INBOX_QUERY = select_in_own_groups(ROTATION, IS_COORDINATOR).join(OUTBOX, _IS_REFUSED)
 """The inbox query for platform roles that could not be assigned, in the groups that the person coordinates."""
 
 
-def refused_badges(session: Session, group_id: int) -> list[Undelivered]:
+def list_failed_role_syncs(session: Session, group_id: int) -> list[FailedRoleSync]:
     """List the platform roles of a group's running rotations that could not be assigned."""
-    query = sa.select(ROTA.c.group_id, ROTA.c.key, ROTA.c.badge, ROTA.c.badge_name).join(OUTBOX, _IS_REFUSED)
-    statement = query.where(ROTA.c.group_id == group_id).order_by(ROTA.c.id)
-    return [Undelivered(*row) for row in session.exec(statement).all()]
+    query = sa.select(
+        ROTATION.c.group_id, ROTATION.c.key, ROTATION.c.platform_role, ROTATION.c.platform_role_name
+    ).join(OUTBOX, _IS_REFUSED)
+    statement = query.where(ROTATION.c.group_id == group_id).order_by(ROTATION.c.id)
+    return [FailedRoleSync(*row) for row in session.exec(statement).all()]

@@ -11,12 +11,27 @@ import sqlalchemy as sa
 from sqlmodel import Field, col
 
 from bot.i18n import Text
-from storage.db.base import Model, ReadModel, StoredText, datetime_column, enum, personal_column, table
+from storage.db.base import (
+    Model,
+    ReadModel,
+    StoredText,
+    datetime_column,
+    enum_column,
+    get_table,
+    personal_column,
+)
 from storage.db.session import Session
-from storage.groups.tables import GROUP, MEMBERSHIP, STAKEHOLDER, in_own_groups, is_in_own_group, is_present
-from storage.members.memberships import name_column, seat_of
-from storage.rotation.pools import Participant
-from storage.rotation.rotations import ROTA
+from storage.groups.tables import (
+    GROUP,
+    MEMBERSHIP,
+    STAKEHOLDER,
+    is_active_membership,
+    is_in_own_group,
+    select_in_own_groups,
+)
+from storage.members.memberships import name_column, select_latest_membership_id
+from storage.rotation.pools import TurnHolder
+from storage.rotation.rotations import ROTATION
 
 
 class TurnStatus(StrEnum):
@@ -24,10 +39,10 @@ class TurnStatus(StrEnum):
 
     PLANNED = "planned"
     """Its holder may still change with the order."""
-    GIVEN = "given"
+    ASSIGNED = "given"
     """Its holder was notified, and keeps it unless someone intervenes."""
     RUNNING = "running"
-    OVER = "over"
+    ENDED = "over"
     SKIPPED = "skipped"
     """It had no holder when it was due, or a coordinator skipped it."""
     CANCELLED = "cancelled"
@@ -45,15 +60,15 @@ class AssigneeStatus(StrEnum):
     REFUSED = "refused"
     """They were only the backup, and declined."""
     SWAPPED = "swapped"
-    TAKEN = "taken"
+    TAKEN_OVER = "taken"
     """They did not answer, and the backup took it."""
     OVERRIDDEN = "overridden"
     """A coordinator chose somebody else."""
-    GONE = "gone"
+    UNAVAILABLE = "gone"
     """They are away, or do not take part any more."""
 
 
-_HOLDS: Final = (AssigneeStatus.ASKED, AssigneeStatus.CONFIRMED, AssigneeStatus.AWAY)
+_HOLDING_STATUSES: Final = (AssigneeStatus.ASKED, AssigneeStatus.CONFIRMED, AssigneeStatus.AWAY)
 
 
 class TurnBase(Model):
@@ -67,17 +82,19 @@ class TurnBase(Model):
     id: int = Field(default=None, primary_key=True)
     key: StoredText = Field(unique=True)
     group_id: int = Field(foreign_key="group.id")
-    rota_id: int = Field(foreign_key="rotation.id")
+    rotation_id: int = Field(foreign_key="rotation.id")
     number: int
     starts_at: datetime = datetime_column()
     ends_at: datetime = datetime_column()
-    state: TurnStatus = enum(TurnStatus, default=TurnStatus.PLANNED)
-    deputy: int = personal_column(Text("turns for which you are the backup, and swaps"), kept=True, default=0)
+    state: TurnStatus = enum_column(TurnStatus, default=TurnStatus.PLANNED)
+    backup_number: int = personal_column(
+        Text("turns for which you are the backup, and swaps"), kept=True, default=0
+    )
     sequence: int = 0
     changed_at: datetime = datetime_column()
     swap_by: int = personal_column(kept=True, default=0)
     swap_with: int = personal_column(kept=True, default=0)
-    swap_for: int | None = Field(default=None, foreign_key="turn.id", index=True)
+    swap_turn_id: int | None = Field(default=None, foreign_key="turn.id", index=True)
 
 
 class TurnRow(TurnBase, table=True):
@@ -92,7 +109,7 @@ class TurnRow(TurnBase, table=True):
     )
 
 
-class HolderBase(Model):
+class TurnAssignmentBase(Model):
     """The columns of an assignment. `stakeholder_id` (0 for none) and `region` are as they were at the time."""
 
     id: int = Field(default=None, primary_key=True)
@@ -100,100 +117,105 @@ class HolderBase(Model):
     participant: int = personal_column(Text("turns"), kept=True)
     stakeholder_id: int
     region: str = personal_column()
-    state: AssigneeStatus = enum(AssigneeStatus)
+    state: AssigneeStatus = enum_column(AssigneeStatus)
     since: datetime = datetime_column()
 
 
-class HolderRow(HolderBase, table=True):
+class TurnAssignment(TurnAssignmentBase, table=True):
     """The assignment of a participant to a turn, past or present."""
 
     __tablename__ = "turn_assignment"
 
 
-class Assignee(HolderBase, ReadModel):
+class TurnAssignee(TurnAssignmentBase, ReadModel):
     """An assignment with the participant's latest name, which is empty once erased."""
 
     name: str
     stakeholder: str
 
     @property
-    def has_it(self) -> bool:
+    def holds_turn(self) -> bool:
         """Whether they hold the turn now."""
-        return self.state in _HOLDS
+        return self.state in _HOLDING_STATUSES
 
 
 class Turn(TurnBase, ReadModel):
     """A turn with its rotation and group. `assignees` are its past and present holders, in order of assignment."""
 
     role: str
-    rota_key: str
-    group: str
-    zone: str
-    backup: str
-    people: list[Assignee] = Field(default_factory=list)
+    rotation_key: str
+    group_name: str
+    timezone: str
+    backup_name: str
+    assignees: list[TurnAssignee] = Field(default_factory=list)
 
     @property
-    def short(self) -> str:
+    def short_id(self) -> str:
         """The id that people type."""
         return f"T-{self.number}"
 
     @property
-    def is_ahead(self) -> bool:
+    def is_upcoming(self) -> bool:
         """Whether it has not begun."""
-        return self.state in (TurnStatus.PLANNED, TurnStatus.GIVEN)
+        return self.state in (TurnStatus.PLANNED, TurnStatus.ASSIGNED)
 
     @property
-    def holders(self) -> list[Assignee]:
+    def holders(self) -> list[TurnAssignee]:
         """The present holders."""
-        return [assignee for assignee in self.people if assignee.has_it]
+        return [assignee for assignee in self.assignees if assignee.holds_turn]
 
     @property
-    def former(self) -> Assignee | None:
+    def former_holder(self) -> TurnAssignee | None:
         """The holder who lost it most recently, or None."""
         former_holders = (
             assignee
-            for assignee in self.people
-            if not assignee.has_it and assignee.state != AssigneeStatus.REFUSED
+            for assignee in self.assignees
+            if not assignee.holds_turn and assignee.state != AssigneeStatus.REFUSED
         )
         return max(former_holders, key=lambda assignee: assignee.since, default=None)
 
-    def place(self, participant: int) -> Assignee | None:
+    def find_assignment(self, participant: int) -> TurnAssignee | None:
         """Return a participant's latest assignment to this turn, or None."""
         return next(
-            (assignee for assignee in reversed(self.people) if assignee.participant == participant), None
+            (assignee for assignee in reversed(self.assignees) if assignee.participant == participant), None
         )
 
-    def holder(self, participant: int) -> Assignee | None:
+    def find_holder(self, participant: int) -> TurnAssignee | None:
         """Return a participant's assignment if they hold the turn now, or None."""
-        assignment = self.place(participant)
-        return assignment if assignment and assignment.has_it else None
+        assignment = self.find_assignment(participant)
+        return assignment if assignment and assignment.holds_turn else None
 
 
-TURN, HOLDER = table(TurnRow), table(HolderRow)
+TURN, TURN_ASSIGNMENT = get_table(TurnRow), get_table(TurnAssignment)
 _TURNS = (
     sa.select(
         TURN,
-        ROTA.c.role,
-        ROTA.c.key.label("rotation_key"),
+        ROTATION.c.role,
+        ROTATION.c.key.label("rotation_key"),
         GROUP.c.name.label("group_name"),
-        GROUP.c.zone,
-        name_column(TURN.c.group_id, TURN.c.deputy).label("backup_name"),
+        GROUP.c.timezone,
+        name_column(TURN.c.group_id, TURN.c.backup_number).label("backup_name"),
     )
     # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.
-    .join_from(TURN, ROTA, (ROTA.c.id == TURN.c.rota_id) & (ROTA.c.group_id == TURN.c.group_id))
-    .join(GROUP, GROUP.c.id == ROTA.c.group_id)
+    .join_from(
+        TURN, ROTATION, (ROTATION.c.id == TURN.c.rotation_id) & (ROTATION.c.group_id == TURN.c.group_id)
+    )
+    .join(GROUP, GROUP.c.id == ROTATION.c.group_id)
     .order_by(TURN.c.starts_at, TURN.c.id)
 )
 _HOLDERS = (
     sa.select(
-        HOLDER,
+        TURN_ASSIGNMENT,
         sa.func.coalesce(MEMBERSHIP.c.name, "").label("name"),
         sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder"),
     )
-    .join_from(HOLDER, TURN, TURN.c.id == HOLDER.c.turn_id)
-    .outerjoin(MEMBERSHIP, MEMBERSHIP.c.id == seat_of(TURN.c.group_id, HOLDER.c.participant))
-    .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == HOLDER.c.stakeholder_id)
-    .order_by(HOLDER.c.id)
+    .join_from(TURN_ASSIGNMENT, TURN, TURN.c.id == TURN_ASSIGNMENT.c.turn_id)
+    .outerjoin(
+        MEMBERSHIP,
+        MEMBERSHIP.c.id == select_latest_membership_id(TURN.c.group_id, TURN_ASSIGNMENT.c.participant),
+    )
+    .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == TURN_ASSIGNMENT.c.stakeholder_id)
+    .order_by(TURN_ASSIGNMENT.c.id)
 )
 
 
@@ -210,13 +232,13 @@ def _list_turns(session: Session, queries: _Queries, **params: object) -> list[T
     turn_query, holder_query = queries
     turns = {row.id: Turn.model_validate(row) for row in session.exec(turn_query, params=params).all()}
     for row in session.exec(holder_query, params=params).all() if turns else ():
-        turns[row.turn_id].people.append(Assignee.model_validate(row))
+        turns[row.turn_id].assignees.append(TurnAssignee.model_validate(row))
     return list(turns.values())
 
 
-def of_rota(session: Session, rota_id: int) -> list[Turn]:
+def list_for_rotation(session: Session, rotation_id: int) -> list[Turn]:
     """List all turns of a rotation, earliest first."""
-    return _list_turns(session, _select_turns(TURN.c.rota_id == rota_id))
+    return _list_turns(session, _select_turns(TURN.c.rotation_id == rotation_id))
 
 
 _ENDING_AFTER = _select_turns(
@@ -224,35 +246,35 @@ _ENDING_AFTER = _select_turns(
 )
 
 
-def ending_after(session: Session, group_id: int, at: datetime) -> list[Turn]:
+def list_ending_after(session: Session, group_id: int, now: datetime) -> list[Turn]:
     """List a group's turns that end after a given time, including cancelled ones."""
-    return _list_turns(session, _ENDING_AFTER, group_id=group_id, at=at)
+    return _list_turns(session, _ENDING_AFTER, group_id=group_id, at=now)
 
 
 _IN_STATE = _select_turns(TURN.c.group_id == sa.bindparam("group_id"), TURN.c.state == sa.bindparam("state"))
 
 
-def in_state(session: Session, group_id: int, state: str) -> list[Turn]:
+def list_in_state(session: Session, group_id: int, state: str) -> list[Turn]:
     """List a group's turns that have this status."""
     return _list_turns(session, _IN_STATE, group_id=group_id, state=state)
 
 
-_OWN_SEAT = MEMBERSHIP.alias()
-_AROUND = _select_turns(
+_OWN_MEMBERSHIP = MEMBERSHIP.alias()
+_ACTIVE_FOR_PERSON = _select_turns(
     is_in_own_group(TURN, sa.bindparam("person_id")),
     TURN.c.ends_at > sa.bindparam("at"),
     sa.exists().where(
-        _OWN_SEAT.c.group_id == TURN.c.group_id,
-        _OWN_SEAT.c.person_id == sa.bindparam("person_id"),
-        is_present(_OWN_SEAT),
+        _OWN_MEMBERSHIP.c.group_id == TURN.c.group_id,
+        _OWN_MEMBERSHIP.c.person_id == sa.bindparam("person_id"),
+        is_active_membership(_OWN_MEMBERSHIP),
     ),
-    TURN.c.state.in_([TurnStatus.GIVEN, TurnStatus.RUNNING]) | (TURN.c.swap_with != 0),
+    TURN.c.state.in_([TurnStatus.ASSIGNED, TurnStatus.RUNNING]) | (TURN.c.swap_with != 0),
 )
 
 
-def around(session: Session, person_id: int, at: datetime) -> list[Turn]:
+def list_active_for_person(session: Session, person_id: int, now: datetime) -> list[Turn]:
     """List the turns in a person's groups that end after `now` and are assigned, running or offered for a swap."""
-    return _list_turns(session, _AROUND, person_id=person_id, at=at)
+    return _list_turns(session, _ACTIVE_FOR_PERSON, person_id=person_id, at=now)
 
 
 def get_by_id(session: Session, turn_id: int) -> Turn:
@@ -261,69 +283,71 @@ def get_by_id(session: Session, turn_id: int) -> Turn:
     return turn
 
 
-def by_key(session: Session, key: str) -> Turn | None:
+def find_by_key(session: Session, key: str) -> Turn | None:
     """Return the turn with this key in any group, or None."""
     return next(iter(_list_turns(session, _select_turns(TURN.c.key == key))), None)
 
 
-def by_number(session: Session, group_id: int, number: int) -> Turn | None:
+def find_by_number(session: Session, group_id: int, number: int) -> Turn | None:
     """Return the group's turn with this number, or None."""
     queries = _select_turns(TURN.c.group_id == group_id, TURN.c.number == number)
     return next(iter(_list_turns(session, queries)), None)
 
 
-def in_states(*states: TurnStatus) -> sa.Select[Any]:
+def make_inbox_query(*states: TurnStatus) -> sa.Select[Any]:
     """Build the inbox query for turns with one of these statuses in the person's groups."""
-    return in_own_groups(TURN, TURN.c.state.in_(states))
+    return select_in_own_groups(TURN, TURN.c.state.in_(states))
 
 
 # Changes
 
 
-def to_change(session: Session, turn_id: int, at: datetime) -> TurnRow:
+def edit_turn(session: Session, turn_id: int, now: datetime) -> TurnRow:
     """Return a turn's row, marked as changed for calendars. A `Turn` that was read earlier stays as it was."""
     row = session.get_one(TurnRow, turn_id)
-    row.changed_at = at
+    row.changed_at = now
     row.sequence += 1
     return row
 
 
-def assign(
-    session: Session, turn: Turn, participant: Participant, state: AssigneeStatus, since: datetime
+def assign_turn(
+    session: Session, turn: Turn, participant: TurnHolder, state: AssigneeStatus, since: datetime
 ) -> None:
     """Assign a participant to a turn, or record that they refused it as its backup."""
     session.add(
-        HolderRow(
+        TurnAssignment(
             turn_id=turn.id,
             participant=participant.number,
-            stakeholder_id=participant.stakeholder,
+            stakeholder_id=participant.stakeholder_id,
             region=participant.region,
             state=state,
             since=since,
         )
     )
-    to_change(session, turn.id, since)
+    edit_turn(session, turn.id, since)
 
 
-def stand(session: Session, holder_id: int, state: AssigneeStatus, since: datetime) -> None:
+def set_assignment_status(
+    session: Session, assignment_id: int, state: AssigneeStatus, since: datetime
+) -> None:
     """Set the status of an assignment."""
-    row = session.get_one(HolderRow, holder_id)
+    row = session.get_one(TurnAssignment, assignment_id)
     row.state, row.since = state, since
 
 
-def release_assignee(session: Session, holder: Assignee, state: AssigneeStatus, at: datetime) -> None:
+def release_assignee(session: Session, holder: TurnAssignee, state: AssigneeStatus, now: datetime) -> None:
     """Take a turn from its holder, and cancel the swap requests that involve it."""
-    stand(session, holder.id, state, at)
-    no_swap(session, holder.turn_id)
-    to_change(session, holder.turn_id, at)
+    set_assignment_status(session, holder.id, state, now)
+    cancel_swaps(session, holder.turn_id)
+    edit_turn(session, holder.turn_id, now)
 
 
-def unplan(session: Session, turn_id: int) -> None:
+def delete_assignments(session: Session, turn_id: int) -> None:
     """Delete all assignments of a turn."""
-    session.exec(sa.delete(HolderRow).where(col(HolderRow.turn_id) == turn_id))
+    session.exec(sa.delete(TurnAssignment).where(col(TurnAssignment.turn_id) == turn_id))
 
 
-def no_swap(session: Session, turn_id: int) -> None:
+def cancel_swaps(session: Session, turn_id: int) -> None:
     """Cancel the swap requests that offer this turn or ask for it in return."""
-    involved = (col(TurnRow.id) == turn_id) | (col(TurnRow.swap_for) == turn_id)
+    involved = (col(TurnRow.id) == turn_id) | (col(TurnRow.swap_turn_id) == turn_id)
     session.exec(sa.update(TurnRow).where(involved).values(swap_by=0, swap_with=0, swap_turn_id=None))

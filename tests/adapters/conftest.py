@@ -7,19 +7,19 @@ from collections.abc import AsyncIterator
 import pytest
 from aiohttp import web
 
-from tests.adapters.discord.fake_server import Discord
-from tests.adapters.discord.harness import Kept, Town, TownClock
-from tests.adapters.slack.fake_server import Loopback
-from tests.adapters.slack.harness import Rig, rigged
-from tests.support.program import free_port
-from tests.support.site import Site, opened
-from tests.support.webhook_receiver import Receiver
+from tests.adapters.discord.fake_server import FakeDiscord
+from tests.adapters.discord.harness import DiscordHarness, FixedStartClock, InMemoryVault
+from tests.adapters.slack.fake_server import FakeSlack
+from tests.adapters.slack.harness import SlackRig, open_rig
+from tests.support.program import get_free_port
+from tests.support.site import Site, open_site
+from tests.support.webhook_receiver import WebhookReceiver
 
 
 @pytest.fixture
-async def receiver() -> AsyncIterator[Receiver]:
-    made = Receiver(free_port())
-    runner = web.ServerRunner(web.Server(made.answer, access_log=None))
+async def receiver() -> AsyncIterator[WebhookReceiver]:
+    made = WebhookReceiver(get_free_port())
+    runner = web.ServerRunner(web.Server(made.handle_request, access_log=None))
     await runner.setup()
     await web.TCPSite(runner, "127.0.0.1", made.port).start()
     yield made
@@ -28,32 +28,32 @@ async def receiver() -> AsyncIterator[Receiver]:
 
 @pytest.fixture
 async def allowing(story_url: str) -> AsyncIterator[Site]:
-    async with opened(story_url, CONVENOR_WEBHOOK_NETWORKS="127.0.0.1") as site:
+    async with open_site(story_url, CONVENOR_WEBHOOK_NETWORKS="127.0.0.1") as site:
         yield site
 
 
 @pytest.fixture
-async def discord_bot(story_url: str) -> AsyncIterator[Town]:
-    discord = Discord()
+async def discord_bot(story_url: str) -> AsyncIterator[DiscordHarness]:
+    discord = FakeDiscord()
     await discord.start()
-    discord_bot = Town(discord, story_url, Kept(), TownClock())
-    await discord_bot.starts()
+    discord_bot = DiscordHarness(discord, story_url, InMemoryVault(), FixedStartClock())
+    await discord_bot.start()
     yield discord_bot
-    await discord_bot.stops()
+    await discord_bot.stop()
     await discord.stop()
-    assert discord.wrong == []
+    assert discord.violations == []
 
 
 @pytest.fixture
-async def slack() -> AsyncIterator[Loopback]:
-    slack = Loopback()
+async def slack() -> AsyncIterator[FakeSlack]:
+    slack = FakeSlack()
     await slack.start()
     yield slack
     await slack.stop()
-    assert slack.wrong == []
+    assert slack.violations == []
 
 
 @pytest.fixture
-async def rig(slack: Loopback, story_url: str) -> AsyncIterator[Rig]:
-    async with rigged(slack, story_url) as rig:
+async def rig(slack: FakeSlack, story_url: str) -> AsyncIterator[SlackRig]:
+    async with open_rig(slack, story_url) as rig:
         yield rig

@@ -4,19 +4,17 @@ Users join and leave the channel, and gain and lose the role @ngo. Member sync r
 """
 
 from __future__ import annotations
-from abc import ABC
-from abc import abstractmethod
-from collections.abc import AsyncIterator
-from collections.abc import Mapping
-from dataclasses import dataclass
-from dataclasses import field
+
+from abc import ABC, abstractmethod
+from collections.abc import AsyncIterator, Mapping
+from dataclasses import dataclass, field
 from datetime import timedelta
-from typing import Any
-from typing import ClassVar
-from adapters.console.gateway import PLATFORM
-from adapters.console.simulation import pass_time
-from adapters.console.users import account
-from adapters.slack.directory import Directory
+from typing import Any, ClassVar
+
+from adapters.console.gateway import CONSOLE_PLATFORM
+from adapters.console.simulation import advance_clock
+from adapters.console.users import make_console_account
+from adapters.slack.directory import UserDirectory
 from adapters.slack.member_sync import SlackMemberSource
 from bot.addresses import ChannelRef
 from bot.app.bootstrap import App
@@ -24,29 +22,25 @@ from bot.jobs.member_sync import MemberSync
 from bot.models.interactions import PlatformInfo
 from bot.models.member_sync import SyncRequest
 from bot.ports import UnavailableError
-from bot.system import OffsetClock
-from bot.system import VirtualClock
+from bot.system import OffsetClock, VirtualClock
 from tests.adapters.discord import payloads
-from tests.adapters.discord.harness import Town
-from tests.adapters.discord.users import text_of
-from tests.adapters.slack.harness import Rig
-from tests.adapters.slack.users import CHANNEL
-from tests.adapters.slack.users import Member
-from tests.adapters.slack.users import member
-from tests.adapters.slack.users import user_group
+from tests.adapters.discord.harness import DiscordHarness
+from tests.adapters.discord.users import get_text
+from tests.adapters.slack.harness import SlackRig
+from tests.adapters.slack.users import CHANNEL, SlackUser, add_slack_user, set_user_group
 from tests.support.harness import World
 
 ROLE = "@ngo"
-NGO = "810000000000000001"
+DISCORD_ROLE_ID = "810000000000000001"
 
 
-class Scene(ABC):
+class PlatformDriver(ABC):
     """A platform-independent interface for membership scenarios.
 
     Each name is an account, which must be created with `set_account` before it acts.
     """
 
-    lists_roles: ClassVar[bool] = False
+    lists_role_holders: ClassVar[bool] = False
     """Whether the platform lists a role's holders, who keep the role when they leave the channel."""
     has_events: ClassVar[bool] = True
 
@@ -55,56 +49,56 @@ class Scene(ABC):
     def app(self) -> App: ...
 
     @abstractmethod
-    def put(self, name: str, *, here: bool, role: bool) -> None:
+    def set_account(self, name: str, *, in_channel: bool, has_role: bool) -> None:
         """Set an account's presence and role on the platform without sending an event."""
 
     @abstractmethod
-    def shut_out(self, *, is_out: bool) -> None:
+    def set_bot_removed(self, *, removed: bool) -> None:
         """Remove the bot from the channel or server, or invite it again."""
 
     @abstractmethod
-    async def says(self, name: str, line: str, *, private: bool = False) -> str: ...
+    async def run_command(self, name: str, line: str, *, private: bool = False) -> str: ...
 
     @abstractmethod
-    async def agrees(self, name: str, label: str) -> str:
+    async def click(self, name: str, label: str) -> str:
         """Click a button in the last reply, and return the response text."""
 
     @abstractmethod
-    async def votes(self, name: str, number: int) -> str:
+    async def vote_yes(self, name: str, number: int) -> str:
         """Click Yes on the card of poll P-N, whose question is "Question N?"."""
 
-    async def tell(self, name: str, what: str) -> None:
+    async def send_event(self, name: str, change: str) -> None:
         """Send the platform event for the latest change, which is "here" or "role"."""
         raise NotImplementedError
 
     @property
-    def lookout(self) -> MemberSync[Any]:
-        (sync,) = self.app.engine.presence.lookouts.values()
+    def member_sync(self) -> MemberSync[Any]:
+        (sync,) = self.app.engine.profile_sync.verifiers.values()
         assert isinstance(sync, MemberSync)
         return sync
 
-    async def passes(self, **time: float) -> None:
+    async def advance(self, **duration: float) -> None:
         """Advance the clock, then run the member syncs and jobs that are due."""
         assert isinstance(self.app.clock, VirtualClock | OffsetClock)
-        await pass_time(self.app.clock, self.app.scheduler, timedelta(**time))
-        await self.lookout.look()
+        await advance_clock(self.app.clock, self.app.scheduler, timedelta(**duration))
+        await self.member_sync.sync_due()
         await self.app.scheduler.run_pending()
 
-    async def starts_again(self) -> None:
-        await self.lookout.start()
-        await self.passes(seconds=1)
+    async def restart_sync(self) -> None:
+        await self.member_sync.start()
+        await self.advance(seconds=1)
 
 
 @dataclass
-class OnConsole(Scene):
+class ConsolePlatformDriver(PlatformDriver):
     """The console driver, which also acts as its own `MemberSource`."""
 
     world: World
-    is_out: bool = False
-    platform: str = PLATFORM
-    tells_roles: bool = False
+    bot_removed: bool = False
+    platform: str = CONSOLE_PLATFORM
+    has_role_events: bool = False
 
-    async def open(self) -> OnConsole:
+    async def open(self) -> ConsolePlatformDriver:
         await MemberSync(self.app.engine, self.app.clock, self).start()
         return self
 
@@ -113,53 +107,55 @@ class OnConsole(Scene):
         assert isinstance(self.world.app, App)
         return self.world.app
 
-    def put(self, name: str, *, here: bool, role: bool) -> None:
-        callers = self.world.stage.callers
+    def set_account(self, name: str, *, in_channel: bool, has_role: bool) -> None:
+        callers = self.world.simulation.users
         holders = callers.roles.setdefault(ROLE, set())
-        (callers.gone.discard if here else callers.gone.add)(account(name))
-        (holders.add if role else holders.discard)(account(name))
+        (callers.deactivated.discard if in_channel else callers.deactivated.add)(make_console_account(name))
+        (holders.add if has_role else holders.discard)(make_console_account(name))
 
-    def shut_out(self, *, is_out: bool) -> None:
-        self.is_out = is_out
+    def set_bot_removed(self, *, removed: bool) -> None:
+        self.bot_removed = removed
 
-    async def tell(self, name: str, what: str) -> None:
-        await self.world.sends(self.world.stage.callers.tells(name))
+    async def send_event(self, name: str, change: str) -> None:
+        await self.world.dispatch(self.world.simulation.users.make_status_request(name))
 
-    async def says(self, name: str, line: str, *, private: bool = False) -> str:
-        person = self.world.person(name)
-        return (await (person.whispers if private else person.says)(f"/{line}")).text
+    async def run_command(self, name: str, line: str, *, private: bool = False) -> str:
+        person = self.world.get_actor(name)
+        return (await (person.send_dm if private else person.send)(f"/{line}")).text
 
-    async def agrees(self, name: str, label: str) -> str:
-        return (await self.world.person(name).presses(label)).text
+    async def click(self, name: str, label: str) -> str:
+        return (await self.world.get_actor(name).click(label)).text
 
-    async def votes(self, name: str, number: int) -> str:
-        return (await self.world.person(name).presses("Yes", on=f"P-{number}")).text
+    async def vote_yes(self, name: str, number: int) -> str:
+        return (await self.world.get_actor(name).click("Yes", on=f"P-{number}")).text
 
-    async def roles(self, look: SyncRequest) -> Mapping[str, int | None]:
-        if self.is_out:
+    async def count_role_members(self, request: SyncRequest) -> Mapping[str, int | None]:
+        if self.bot_removed:
             raise UnavailableError("removed")
-        return {role: len(self.world.stage.callers.roles[role]) for role in look.marks}
+        return {role: len(self.world.simulation.users.roles[role]) for role in request.role_ids}
 
-    async def people(self, look: SyncRequest) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
-        await self.roles(look)
-        for user in look.accounts:
-            info = PlatformInfo(sighting=self.world.stage.callers.sighting(user.user))
-            yield ChannelRef(PLATFORM, look.where.space, ""), info
+    async def fetch_member_statuses(
+        self, request: SyncRequest
+    ) -> AsyncIterator[tuple[ChannelRef, PlatformInfo]]:
+        await self.count_role_members(request)
+        for user in request.accounts:
+            info = PlatformInfo(member_status=self.world.simulation.users.get_member_status(user.user))
+            yield ChannelRef(CONSOLE_PLATFORM, request.channel.workspace, ""), info
 
 
 @dataclass
-class OnSlack(Scene):
+class SlackPlatformDriver(PlatformDriver):
     """The Slack driver, which uses a private channel."""
 
-    lists_roles = True
-    rig: Rig
-    people: dict[str, Member] = field(default_factory=dict)
-    holders: set[str] = field(default_factory=set)
-    last: Any = None
+    lists_role_holders = True
+    rig: SlackRig
+    people: dict[str, SlackUser] = field(default_factory=dict)
+    role_holders: set[str] = field(default_factory=set)
+    last_reply: Any = None
 
-    async def open(self) -> OnSlack:
-        self.rig.slack.private = {CHANNEL}
-        source = SlackMemberSource(self.rig.workspaces, Directory(self.rig.workspaces))
+    async def open(self) -> SlackPlatformDriver:
+        self.rig.slack.private_channels = {CHANNEL}
+        source = SlackMemberSource(self.rig.workspaces, UserDirectory(self.rig.workspaces))
         await MemberSync(self.app.engine, self.app.clock, source).start()
         return self
 
@@ -167,62 +163,64 @@ class OnSlack(Scene):
     def app(self) -> App:
         return self.rig.app
 
-    def put(self, name: str, *, here: bool, role: bool, **profile: Any) -> None:
+    def set_account(self, name: str, *, in_channel: bool, has_role: bool, **profile: Any) -> None:
         slack = self.rig.slack
         if name not in self.people or profile:
-            self.people[name] = member(slack, self.rig.deliver, name, **profile)
-        (slack.outside.discard if here else slack.outside.add)((CHANNEL, self.people[name].id))
-        (self.holders.add if role else self.holders.discard)(name)
-        user_group(slack, ROLE[1:], *(self.people[holder] for holder in sorted(self.holders)))
+            self.people[name] = add_slack_user(slack, self.rig.deliver, name, **profile)
+        (slack.non_members.discard if in_channel else slack.non_members.add)((CHANNEL, self.people[name].id))
+        (self.role_holders.add if has_role else self.role_holders.discard)(name)
+        set_user_group(slack, ROLE[1:], *(self.people[holder] for holder in sorted(self.role_holders)))
 
-    def shut_out(self, *, is_out: bool) -> None:
-        self.rig.slack.inside = set() if is_out else None
+    def set_bot_removed(self, *, removed: bool) -> None:
+        self.rig.slack.bot_channels = set() if removed else None
 
-    async def tell(self, name: str, what: str) -> None:
+    async def send_event(self, name: str, change: str) -> None:
         user = self.people[name]
-        if what == "here":
-            kind = "left" if (CHANNEL, user.id) in self.rig.slack.outside else "joined"
-            event = user.event(type=f"member_{kind}_channel", channel=CHANNEL, channel_type="G")
+        if change == "here":
+            kind = "left" if (CHANNEL, user.id) in self.rig.slack.non_members else "joined"
+            event = user.make_event_payload(type=f"member_{kind}_channel", channel=CHANNEL, channel_type="G")
         else:
-            users = {"added_users" if name in self.holders else "removed_users": [user.id]}
-            event = user.event(type="subteam_members_changed", subteam_id="S0NGO", **users)
+            users = {"added_users" if name in self.role_holders else "removed_users": [user.id]}
+            event = user.make_event_payload(type="subteam_members_changed", subteam_id="S0NGO", **users)
         await self.rig.deliver("events_api", event)
 
-    async def says(self, name: str, line: str, *, private: bool = False) -> str:
+    async def run_command(self, name: str, line: str, *, private: bool = False) -> str:
         user = self.people[name]
-        self.last = await user.types(line, f"D{user.id}" if private else CHANNEL)
-        return str(self.last.block_text).replace("*", "")
+        self.last_reply = await user.run_command(line, f"D{user.id}" if private else CHANNEL)
+        return str(self.last_reply.block_text).replace("*", "")
 
-    async def agrees(self, name: str, label: str) -> str:
-        return (await self.people[name].presses(label, self.last)).words
+    async def click(self, name: str, label: str) -> str:
+        return (await self.people[name].click_button(label, self.last_reply)).block_text
 
-    async def votes(self, name: str, number: int) -> str:
+    async def vote_yes(self, name: str, number: int) -> str:
         posts = (
-            message for message in self.rig.slack.messages if message.channel == CHANNEL and not message.whom
+            message
+            for message in self.rig.slack.messages
+            if message.channel == CHANNEL and not message.visible_to
         )
         card = next(
             message
             for message in posts
-            if f"Question {number}?" in message.words and " voted" in message.words
+            if f"Question {number}?" in message.block_text and " voted" in message.block_text
         )
-        return (await self.people[name].presses("Yes", card)).words.replace("*", "")
+        return (await self.people[name].click_button("Yes", card)).block_text.replace("*", "")
 
 
 @dataclass
-class OnDiscord(Scene):
+class DiscordPlatformDriver(PlatformDriver):
     has_events = False
-    discord_bot: Town
-    last: Any = None
+    discord_bot: DiscordHarness
+    last_reply: Any = None
 
-    async def open(self) -> OnDiscord:
-        self.discord_bot.discord.checks = False  # Contract checks are slow, and other tests cover them.
-        roles = ((payloads.GUILD, "@everyone"), (NGO, ROLE[1:]))
-        self.discord_bot.discord.guild["roles"] = [
+    async def open(self) -> DiscordPlatformDriver:
+        self.discord_bot.server.validates = False  # Contract checks are slow, and other tests cover them.
+        roles = ((payloads.GUILD_ID, "@everyone"), (DISCORD_ROLE_ID, ROLE[1:]))
+        self.discord_bot.server.guild["roles"] = [
             {"id": number, "name": name, "permissions": "0"} for number, name in roles
         ]
-        await self.discord_bot.stops()
-        await self.discord_bot.starts(looks_every=3600)
-        await self.discord_bot.discord.until(lambda: bool(self.app.engine.presence.lookouts))
+        await self.discord_bot.stop()
+        await self.discord_bot.start(sync_interval_seconds=3600)
+        await self.discord_bot.server.wait_until(lambda: bool(self.app.engine.profile_sync.verifiers))
         return self
 
     @property
@@ -230,39 +228,39 @@ class OnDiscord(Scene):
         assert self.discord_bot.app is not None
         return self.discord_bot.app
 
-    def put(self, name: str, *, here: bool, role: bool) -> None:
-        discord, number = self.discord_bot.discord, self.discord_bot.person(name).number
-        discord.roles[number] = [NGO] if role else []
-        discord.role_counts = {NGO: sum(map(len, discord.roles.values()))}
-        if not here:
-            del discord.people[number]
+    def set_account(self, name: str, *, in_channel: bool, has_role: bool) -> None:
+        discord, number = self.discord_bot.server, self.discord_bot.add_user(name).user_id
+        discord.member_roles[number] = [DISCORD_ROLE_ID] if has_role else []
+        discord.role_counts = {DISCORD_ROLE_ID: sum(map(len, discord.member_roles.values()))}
+        if not in_channel:
+            del discord.users[number]
 
-    def shut_out(self, *, is_out: bool) -> None:
-        self.discord_bot.discord.kicked = is_out
+    def set_bot_removed(self, *, removed: bool) -> None:
+        self.discord_bot.server.kicked = removed
 
-    async def _does(self, name: str, act: Any) -> str:
+    async def _act_as(self, name: str, action: Any) -> str:
         """Run an action as a user without adding them back to the server, and return the reply text."""
-        before = dict(self.discord_bot.discord.people)
-        user = self.discord_bot.person(name, administrator=name == "ana")
-        self.discord_bot.discord.people = before
-        self.last = await act(user)
-        return str(self.last.text).replace("*", "").replace("\\", "")
+        before = dict(self.discord_bot.server.users)
+        user = self.discord_bot.add_user(name, administrator=name == "ana")
+        self.discord_bot.server.users = before
+        self.last_reply = await action(user)
+        return str(self.last_reply.text).replace("*", "").replace("\\", "")
 
-    async def says(self, name: str, line: str, *, private: bool = False) -> str:
-        return await self._does(name, lambda user: user.run_command("wg", line=line, private=private))
+    async def run_command(self, name: str, line: str, *, private: bool = False) -> str:
+        return await self._act_as(name, lambda user: user.run_command("wg", line=line, private=private))
 
-    async def agrees(self, name: str, label: str) -> str:
-        return await self._does(name, lambda user: user.click(label, self.last.data))
+    async def click(self, name: str, label: str) -> str:
+        return await self._act_as(name, lambda user: user.click(label, self.last_reply.data))
 
-    async def votes(self, name: str, number: int) -> str:
+    async def vote_yes(self, name: str, number: int) -> str:
         posts = (
             message
-            for message in self.discord_bot.discord.messages.values()
-            if message["channel_id"] == payloads.HOME
+            for message in self.discord_bot.server.messages.values()
+            if message["channel_id"] == payloads.CHANNEL_ID
         )
         card = next(
             message
             for message in posts
-            if f"Question {number}?" in text_of(message) and " voted" in text_of(message)
+            if f"Question {number}?" in get_text(message) and " voted" in get_text(message)
         )
-        return await self._does(name, lambda user: user.click("Yes", card))
+        return await self._act_as(name, lambda user: user.click("Yes", card))

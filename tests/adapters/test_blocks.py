@@ -7,8 +7,8 @@ from typing import Any, get_args
 
 import pytest
 
-from adapters.discord.rendering import posted
-from adapters.slack.rendering import render
+from adapters.discord.rendering import render_card
+from adapters.slack.rendering import render_message
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import (
     Block,
@@ -30,25 +30,25 @@ from bot.blocks import (
     Table,
 )
 from bot.frozen import frozen
-from bot.i18n import Bold, DueDate, Link, RelativeTime, ShortDateTime, ShortDay, Text, verbatim
+from bot.i18n import Bold, DueDate, Link, RelativeTime, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.models.interactions import MessageContent, UserLocale
 from bot.rendering.plain_text import render_plain_text
 from tests.adapters.discord import contract
-from tests.adapters.discord.limit_checks import body_of
+from tests.adapters.discord.limit_checks import make_message_body
 from tests.adapters.slack import contract as published
 from tests.adapters.slack import limit_checks
 
 NOW = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 CLOSES = datetime(2026, 12, 8, 12, 0, tzinfo=UTC)
-READER = UserLocale("en", "UTC", NOW)
+LOCALE = UserLocale("en", "UTC", NOW)
 
 
-def button(label: str, style: ButtonStyle = ButtonStyle.PLAIN) -> Button:
-    return Button(verbatim(label), "poll vote", (("choice", label),), style)
+def make_button(label: str, style: ButtonStyle = ButtonStyle.PLAIN) -> Button:
+    return Button(verbatim_text(label), "poll vote", (("choice", label),), style)
 
 
-VOTE = ButtonRow((button("Yes", ButtonStyle.PRIMARY), button("No")))
-DETAILS = Expandable(button("Details"), (Paragraph(Text("More yes than no.")),))
+VOTE = ButtonRow((make_button("Yes", ButtonStyle.PRIMARY), make_button("No")))
+DETAILS = Expandable(make_button("Details"), (Paragraph(Text("More yes than no.")),))
 MENU = Select(
     Text("Choose one"),
     "poll vote",
@@ -56,78 +56,78 @@ MENU = Select(
     "choice",
     (SelectOption(Text("Nairobi"), "#1"), SelectOption(Text("Lima"), "#2")),
 )
-LONG = (
+LONG_HEADING = (
     "Adopt the draft on rural access, with the changes "
     "that the working group agreed on in Nairobi and in Lima?"
 )
 
 
 @frozen
-class Shown:
+class RenderCase:
     blocks: tuple[Block, ...]
     slack: str
     discord: str
     console: str
 
 
-ON_SLACK = MessageRef(ChannelRef("slack", "T1", "C1"), "1.5+1.6")
-ON_DISCORD = MessageRef(ChannelRef("discord", "7", "8"), "9")
-BLOCKS = {
-    "entry": Shown(
+SLACK_MESSAGE = MessageRef(ChannelRef("slack", "T1", "C1"), "1.5+1.6")
+DISCORD_MESSAGE = MessageRef(ChannelRef("discord", "7", "8"), "9")
+CASES = {
+    "entry": RenderCase(
         (ListItem("D-1", Text("Meet in Nairobi?"), Text("Passed."), NOW),),
         slack="section: `D-1` Meet in Nairobi? Passed.",
         discord="text: `D-1` Meet in Nairobi? Passed.",
         console="D-1 Meet in Nairobi? Passed.",
     ),
-    "heading": Shown(
+    "heading": RenderCase(
         (Heading(Text("Where do we meet?")),),
         slack="header: Where do we meet?",
         discord="text: ### Where do we meet?",
         console="Where do we meet?",
     ),
-    "long heading": Shown(
-        (Heading(verbatim(LONG)),),
-        slack=f"section: *{LONG}*",
-        discord=f"text: ### {LONG}",
-        console=LONG,
+    "long heading": RenderCase(
+        (Heading(verbatim_text(LONG_HEADING)),),
+        slack=f"section: *{LONG_HEADING}*",
+        discord=f"text: ### {LONG_HEADING}",
+        console=LONG_HEADING,
     ),
-    "bold words": Shown(
+    "bold words": RenderCase(
         (Paragraph(Text("You voted {answer}. {who} asked.", answer=Bold("yes"), who="Ana")),),
         slack="section: You voted *yes*. Ana asked.",
         discord="text: You voted **yes**. Ana asked.",
         console="You voted yes. Ana asked.",
     ),
-    "a card on Slack": Shown(
-        (Paragraph(Text("{question} Passed.", question=Link("Tea?", ON_SLACK))),),
+    "a card on Slack": RenderCase(
+        (Paragraph(Text("{question} Passed.", question=Link("Tea?", SLACK_MESSAGE))),),
         slack="section: <https://slack.com/archives/C1/p15|Tea?> Passed.",
         discord="text: Tea? Passed.",
         console="Tea? Passed.",
     ),
-    "a card on Discord": Shown(
-        (Paragraph(Text("{question} Passed.", question=Link("Tea?", ON_DISCORD))),),
+    "a card on Discord": RenderCase(
+        (Paragraph(Text("{question} Passed.", question=Link("Tea?", DISCORD_MESSAGE))),),
         slack="section: Tea? Passed.",
         discord="text: [Tea?](https://discord.com/channels/7/8/9) Passed.",
         console="Tea? Passed.",
     ),
-    "small print": Shown(
+    "small print": RenderCase(
         (Heading(Text("Tea?")), Footnote(Text("Majority vote. Asked by {name}.", name="Ana"), "P-1")),
         slack="header: Tea?\ncontext: Majority vote. Asked by Ana. P-1",
         discord="text: ### Tea?\ntext: -# Majority vote. Asked by Ana. P-1",
         console="P-1  Tea?\nMajority vote. Asked by Ana.",
     ),
-    "state": Shown(
+    "state": RenderCase(
         (StatusLine(Text("Passed."), Text("{yes} yes, {no} no.", yes=7, no=2)),),
         slack="section: *Passed.* 7 yes, 2 no.",
         discord="text: **Passed.** 7 yes, 2 no.",
         console="Passed. 7 yes, 2 no.",
     ),
-    "facts": Shown(
+    "facts": RenderCase(
         (FieldList(((Text("Language"), Text("English")), (Text("Quiet days"), Text("Sunday")))),),
         slack="section: *Language:* English\n*Quiet days:* Sunday",
         discord="text: **Language:** English\n**Quiet days:** Sunday",
         console="Language: English\nQuiet days: Sunday",
     ),
-    "breakdown": Shown(
+    "breakdown": RenderCase(
         (
             Breakdown(
                 (Text("yes"), Text("no"), Text("abstain")),
@@ -146,19 +146,19 @@ BLOCKS = {
         ),
         console="                yes  no\nGovernment      2    1\nPrivate sector  12   0\nYouth           0    0",
     ),
-    "breakdown of one part": Shown(
-        (Breakdown((Text("Votes"),), ((verbatim("Nairobi"), (5,)), (verbatim("Lima"), (0,)))),),
+    "breakdown of one part": RenderCase(
+        (Breakdown((Text("Votes"),), ((verbatim_text("Nairobi"), (5,)), (verbatim_text("Lima"), (0,)))),),
         slack="section: Nairobi: 5\nLima: 0",
         discord="text: Nairobi: 5\nLima: 0",
         console="Nairobi  5\nLima     0",
     ),
-    "table": Shown(
+    "table": RenderCase(
         (
             Table(
                 (Text("Name"), Text("Role"), Text("Away")),
                 (
-                    (verbatim("Ana"), Text("member"), Text("until Monday")),
-                    (verbatim("Ben"), Text("observer"), verbatim("")),
+                    (verbatim_text("Ana"), Text("member"), Text("until Monday")),
+                    (verbatim_text("Ben"), Text("observer"), verbatim_text("")),
                 ),
             ),
         ),
@@ -166,37 +166,40 @@ BLOCKS = {
         discord="text: **Ana**, Role: member, Away: until Monday\n**Ben**, Role: observer",
         console="Name  Role      Away\n----  --------  ------------\nAna   member    until Monday\nBen   observer",
     ),
-    "quotes": Shown(
-        (Quote(verbatim("Too soon.\nPrices are missing."), verbatim("Chloé")), Quote(Text("Adopted."))),
+    "quotes": RenderCase(
+        (
+            Quote(verbatim_text("Too soon.\nPrices are missing."), verbatim_text("Chloé")),
+            Quote(Text("Adopted.")),
+        ),
         slack="section: > *Chloé:* Too soon.\n> Prices are missing.\nsection: > Adopted.",
         discord="text: > **Chloé:** Too soon.\n> Prices are missing.\ntext: > Adopted.",
         console="  Chloé: Too soon.\n  Prices are missing.\n  Adopted.",
     ),
-    "divider": Shown(
+    "divider": RenderCase(
         (Paragraph(Text("Above.")), Divider(), Paragraph(Text("Below."))),
         slack="section: Above.\ndivider\nsection: Below.",
         discord="text: Above.\nseparator\ntext: Below.",
         console="Above.\n\nBelow.",
     ),
-    "buttons": Shown(
-        (VOTE, ButtonRow((button("Leave", ButtonStyle.DANGER),))),
+    "buttons": RenderCase(
+        (VOTE, ButtonRow((make_button("Leave", ButtonStyle.DANGER),))),
         slack="actions: [Yes] primary, [No]\nactions: [Leave] danger",
         discord="row: [Yes] 1, [No] 2\nrow: [Leave] 4",
         console="[1] Yes  [2] No\n[3] Leave",
     ),
-    "more beside buttons": Shown(
+    "more beside buttons": RenderCase(
         (VOTE, DETAILS),
         slack="actions: [Yes] primary, [No], [Details]",
         discord="row: [Yes] 1, [No] 2, [Details] 2",
         console="[1] Yes  [2] No  [3] Details",
     ),
-    "more beside a menu": Shown(
+    "more beside a menu": RenderCase(
         (MENU, DETAILS),
         slack="actions: <Choose one: Nairobi, Lima>, [Details]",
         discord="row: <Choose one: Nairobi, Lima>\nrow: [Details] 2",
         console="Choose one:\n[1] Nairobi  [2] Lima\n[3] Details",
     ),
-    "dates": Shown(
+    "dates": RenderCase(
         (
             Paragraph(
                 Text(
@@ -216,65 +219,65 @@ BLOCKS = {
         console="Closes Tue 8 Dec, 12:00 (in 7 days), until Tue 8 Dec, 12:00. Tue 8 Dec (in 7 days), on Tue 8 Dec.",
     ),
 }
-each = pytest.mark.parametrize("case", BLOCKS.values(), ids=BLOCKS)
+for_each_case = pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 
 
-def test_every_block_is_here() -> None:
-    assert {type(block) for case in BLOCKS.values() for block in case.blocks} == set(get_args(Block))
+def test_every_block_type_has_a_case() -> None:
+    assert {type(block) for case in CASES.values() for block in case.blocks} == set(get_args(Block))
 
 
-@each
-def test_on_slack(case: Shown) -> None:
-    rendered = render(case.blocks, READER)
-    assert "\n".join(map(slack, rendered.blocks)) == case.slack
+@for_each_case
+def test_block_renders_on_slack(case: RenderCase) -> None:
+    rendered = render_message(case.blocks, LOCALE)
+    assert "\n".join(map(summarize_slack_block, rendered.blocks)) == case.slack
     for block in rendered.blocks:
         limit_checks.check_block(block)
-    if published.FOLDER.is_dir():
-        assert published.message_faults(rendered.blocks) == []
+    if published.CONTRACTS_DIR.is_dir():
+        assert published.list_message_errors(rendered.blocks) == []
 
 
-@each
-def test_on_discord(case: Shown) -> None:
-    payload = body_of(posted(MessageContent(case.blocks, READER, "n1"), 1).view())
+@for_each_case
+def test_block_renders_on_discord(case: RenderCase) -> None:
+    payload = make_message_body(render_card(MessageContent(case.blocks, LOCALE, "n1"), 1).make_view())
     (container,) = payload["components"]
-    assert "\n".join(map(discord, container["components"])) == case.discord
-    if contract.FOLDER.exists():
-        assert contract.faults("POST", "/channels/1/messages", payload) == []
+    assert "\n".join(map(summarize_discord_component, container["components"])) == case.discord
+    if contract.CONTRACT_DIR.exists():
+        assert contract.list_contract_violations("POST", "/channels/1/messages", payload) == []
 
 
-@each
-def test_in_the_console(case: Shown) -> None:
-    assert render_plain_text(case.blocks, READER) == case.console
+@for_each_case
+def test_block_renders_on_console(case: RenderCase) -> None:
+    assert render_plain_text(case.blocks, LOCALE) == case.console
 
 
-def slack(block: dict[str, Any]) -> str:
+def summarize_slack_block(block: dict[str, Any]) -> str:
     match block["type"]:
         case "divider":
             return "divider"
         case "table":
-            return "table: " + " / ".join(" | ".join(map(cell_on_slack, row)) for row in block["rows"])
+            return "table: " + " / ".join(" | ".join(map(summarize_slack_cell, row)) for row in block["rows"])
         case "context":
             (element,) = block["elements"]
             return f"context: {element['text']}"
         case "actions":
-            return "actions: " + ", ".join(map(pressed_on_slack, block["elements"]))
+            return "actions: " + ", ".join(map(summarize_slack_control, block["elements"]))
         case kind:
             return f"{kind}: {block['text']['text']}"
 
 
-def cell_on_slack(cell: dict[str, Any]) -> str:
+def summarize_slack_cell(cell: dict[str, Any]) -> str:
     texts = (element.get("text", "") for part in cell.get("elements", ()) for element in part["elements"])
     return cell.get("text", "") or "".join(texts)
 
 
-def pressed_on_slack(element: dict[str, Any]) -> str:
+def summarize_slack_control(element: dict[str, Any]) -> str:
     if element["type"] == "button":
         return " ".join((f"[{element['text']['text']}]", *filter(None, (element.get("style"),))))
     labels = ", ".join(option["text"]["text"] for option in element["options"])
     return f"<{element['placeholder']['text']}: {labels}>"
 
 
-def discord(component: dict[str, Any]) -> str:
+def summarize_discord_component(component: dict[str, Any]) -> str:
     match component["type"]:
         case 10:
             return f"text: {component['content']}"
@@ -283,17 +286,17 @@ def discord(component: dict[str, Any]) -> str:
         case 14:
             return "separator"
         case _:
-            return "row: " + ", ".join(map(pressed_on_discord, component["components"]))
+            return "row: " + ", ".join(map(summarize_discord_control, component["components"]))
 
 
-def pressed_on_discord(component: dict[str, Any]) -> str:
+def summarize_discord_control(component: dict[str, Any]) -> str:
     if component["type"] == 2:
         return f"[{component['label']}] {component['style']}"
     labels = ", ".join(option["label"] for option in component["options"])
     return f"<{component['placeholder']}: {labels}>"
 
 
-def test_a_button_is_heard_with_what_it_is_about() -> None:
-    yes = Button(Text("Yes"), "poll vote", about=Text("Send the draft?"))
-    (row,) = render((ButtonRow((yes,)),), READER).blocks
+def test_slack_button_accessibility_label_includes_its_subject() -> None:
+    yes = Button(Text("Yes"), "poll vote", subject=Text("Send the draft?"))
+    (row,) = render_message((ButtonRow((yes,)),), LOCALE).blocks
     assert row["elements"][0]["accessibility_label"] == "Yes: Send the draft?"

@@ -10,19 +10,19 @@ from importlib import import_module
 from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
-ALLOWED = ROOT / "adapters" / "discord" / "internals.py"
+INTERNALS_MODULE = ROOT / "adapters" / "discord" / "internals.py"
 LIBRARIES = ("discord", "slack_bolt", "slack_sdk")
 _UNDOCUMENTED_MODULE = re.compile(r"discord\.(?!(ui|abc|app_commands|utils)$)|slack_\w+\..*(internal|\._)")
-_UNDOCUMENTED = frozenset(("http", "ws", "parsers", "dispatch"))
+_UNDOCUMENTED_ATTRIBUTES = frozenset(("http", "ws", "parsers", "dispatch"))
 """Attributes of discord.py's client that are undocumented although they have no underscore."""
 
 
-def private_uses(text: str) -> Iterator[str]:
-    for node in ast.walk(ast.parse(text)):
+def find_private_uses(source: str) -> Iterator[str]:
+    for node in ast.walk(ast.parse(source)):
         match node:
             case ast.Attribute(attr=name, value=owner):
                 is_own = isinstance(owner, ast.Name) and owner.id in ("self", "cls")
-                if name in _UNDOCUMENTED or (re.match(r"_(?!_\w+__$)", name) and not is_own):
+                if name in _UNDOCUMENTED_ATTRIBUTES or (re.match(r"_(?!_\w+__$)", name) and not is_own):
                     yield ast.unparse(node)
             case ast.ImportFrom(module=str(module), names=names) if module.startswith(LIBRARIES):
                 if _UNDOCUMENTED_MODULE.match(module) or any(alias.name.startswith("_") for alias in names):
@@ -38,43 +38,45 @@ def private_uses(text: str) -> Iterator[str]:
                 pass
 
 
-def private_names(cls: type) -> set[str]:
+def collect_private_names(cls: type) -> set[str]:
     """Return the private names that a class's own source defines or accesses on `self`."""
     return set(re.findall(r"(?:self\.|def )(_[a-z]\w*)", inspect.getsource(cls)))
 
 
-def adapter_files() -> list[Path]:
+def list_adapter_files() -> list[Path]:
     return [
         path for folder in ("discord", "slack") for path in sorted((ROOT / "adapters" / folder).glob("*.py"))
     ]
 
 
-def test_only_one_file_reaches_into_the_libraries() -> None:
+def test_only_one_module_uses_library_internals() -> None:
     uses_by_path = {
-        path: uses for path in adapter_files() if (uses := [*private_uses(path.read_text("utf-8"))])
+        path: uses for path in list_adapter_files() if (uses := [*find_private_uses(path.read_text("utf-8"))])
     }
-    assert uses_by_path.pop(ALLOWED), "else this test sees nothing"
+    assert uses_by_path.pop(INTERNALS_MODULE), "else this test sees nothing"
     assert uses_by_path == {}
 
 
-def test_subclasses_neither_use_nor_replace_what_is_private() -> None:
+def test_subclasses_neither_use_nor_override_private_names() -> None:
     """In a subclass, a name such as `self._connection` would be the library's attribute."""
     checked = 0
-    for path in adapter_files():
+    for path in list_adapter_files():
         module = import_module(f"adapters.{path.parent.name}.{path.stem}")
         for _, subclass in inspect.getmembers(module, inspect.isclass):
             bases = [base for base in subclass.__mro__ if base.__module__.startswith(LIBRARIES)]
             if subclass.__module__ == module.__name__ and bases:
                 checked += 1
-                assert not private_names(subclass) & {
-                    name for base in bases for name in private_names(base)
+                assert not collect_private_names(subclass) & {
+                    name for base in bases for name in collect_private_names(base)
                 }, subclass
     assert checked >= 4
 
 
-def test_the_same_work_has_the_same_file_name() -> None:
+def test_slack_and_discord_adapters_share_module_names() -> None:
     shared = (
         "platform listeners interaction requests answers gateway rendering modals markup faults http manifest"
     )
     for platform in ("discord", "slack"):
-        assert {*shared.split()} <= {path.stem for path in adapter_files() if path.parent.name == platform}
+        assert {*shared.split()} <= {
+            path.stem for path in list_adapter_files() if path.parent.name == platform
+        }

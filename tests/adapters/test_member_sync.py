@@ -4,28 +4,29 @@ See also test_member_sync_random.py.
 """
 
 from __future__ import annotations
+
 import asyncio
 from dataclasses import replace
 from typing import Any
 from zoneinfo import ZoneInfo
+
 import pytest
-from adapters.slack.directory import Directory
+
+from adapters.slack.directory import UserDirectory
 from adapters.slack.member_sync import SlackMemberSource
 from bot.jobs.member_sync import MemberSync
-from tests.adapters.cross_platform import NGO
-from tests.adapters.cross_platform import ROLE
-from tests.adapters.cross_platform import OnDiscord
-from tests.adapters.cross_platform import OnSlack
-from tests.adapters.cross_platform import Scene
-from tests.adapters.discord import fake_server
-from tests.adapters.discord import payloads
-from tests.adapters.discord.harness import Town
-from tests.adapters.slack.fake_server import Fault
-from tests.adapters.slack.fake_server import Loopback
-from tests.adapters.slack.fake_server import Message
-from tests.adapters.slack.harness import Rig
-from tests.adapters.slack.users import CHANNEL
-from tests.adapters.slack.users import user_group
+from tests.adapters.cross_platform import (
+    DISCORD_ROLE_ID,
+    ROLE,
+    DiscordPlatformDriver,
+    PlatformDriver,
+    SlackPlatformDriver,
+)
+from tests.adapters.discord import fake_server, payloads
+from tests.adapters.discord.harness import DiscordHarness
+from tests.adapters.slack.fake_server import FakeMessage, FakeSlack, InjectedFault
+from tests.adapters.slack.harness import SlackRig
+from tests.adapters.slack.users import CHANNEL, set_user_group
 
 PROFILES = {
     "ana": {"tz": "Europe/Paris", "locale": "fr-FR"},
@@ -34,134 +35,140 @@ PROFILES = {
 }
 
 
-async def tea(scene: Scene, *, by_role: bool = False) -> None:
+async def set_up_group(driver: PlatformDriver, *, by_role: bool = False) -> None:
     """Create a group of Ana, Ben and Eve with one open poll."""
     for name in ("ana", "ben", "eve"):
-        scene.put(name, here=True, role=by_role)
-    await scene.says(
+        driver.set_account(name, in_channel=True, has_role=by_role)
+    await driver.run_command(
         "ana", f"group create Tea stakeholders:{ROLE}" if by_role else "group create Tea rules:majority"
     )
     for name in ("ben", "eve"):
-        await scene.says(name, "member join")
-    await scene.says("ana", 'poll "Question 1?" closes:"in 25 days"')
-    await scene.passes(minutes=1)
+        await driver.run_command(name, "member join")
+    await driver.run_command("ana", 'poll "Question 1?" closes:"in 25 days"')
+    await driver.advance(minutes=1)
 
 
 # Time zones and languages
 
 
-async def test_everybody_reads_in_their_own_morning_and_language(slack: Loopback, rig: Rig) -> None:
-    driver = await OnSlack(rig).open()
+async def test_daily_message_uses_profile_timezone_and_language(slack: FakeSlack, rig: SlackRig) -> None:
+    driver = await SlackPlatformDriver(rig).open()
     for name, profile in PROFILES.items():
-        driver.put(name, here=True, role=False, **profile)
-    await driver.says("ana", "group create Tea rules:majority language:en")
-    await driver.says("ana", "member add <@U0BEN> <@U0CHO>")  # Neither has ever run a command.
-    await driver.says("ana", 'poll "Question 1?" closes:"2026-12-03 11:15"')
-    await driver.passes(minutes=1)
-    card = next(message for message in slack.messages if "0 of 3 voted" in message.words)
+        driver.set_account(name, in_channel=True, has_role=False, **profile)
+    await driver.run_command("ana", "group create Tea rules:majority language:en")
+    await driver.run_command("ana", "member add <@U0BEN> <@U0CHO>")  # Neither has ever run a command.
+    await driver.run_command("ana", 'poll "Question 1?" closes:"2026-12-03 11:15"')
+    await driver.advance(minutes=1)
+    card = next(message for message in slack.messages if "0 of 3 voted" in message.block_text)
     assert "11:15 in Paris" in card.text, "a notification is the same for all"
 
-    first: dict[str, tuple[int, Message]] = {}
+    first: dict[str, tuple[int, FakeMessage]] = {}
     for _ in range(48):
-        await driver.passes(hours=1)
+        await driver.advance(hours=1)
         for name, profile in PROFILES.items():
-            for message in driver.people[name].heard():
-                if message.channel.startswith("D") and "Question 1?" in message.words:
+            for message in driver.people[name].list_private_messages():
+                if message.channel.startswith("D") and "Question 1?" in message.block_text:
                     first.setdefault(
                         name, (rig.app.clock.now().astimezone(ZoneInfo(profile["tz"])).hour, message)
                     )
     assert {name: hour for name, (hour, _) in first.items()} == {"ana": 9, "ben": 9, "cho": 9}
     for name, expected in (("ana", "Clôture"), ("ben", "Closes"), ("cho", "截止")):
-        assert expected in first[name][1].words
+        assert expected in first[name][1].block_text
 
-    reminder = await driver.says("ben", 'reminder add "Call" "tomorrow 15:00"')
+    reminder = await driver.run_command("ben", 'reminder add "Call" "tomorrow 15:00"')
     assert "15:00 in Los Angeles" in reminder
 
 
-async def test_of_two_accounts_the_one_that_told_last_counts_and_a_choice_comes_first(rig: Rig) -> None:
-    driver = await OnSlack(rig).open()
-    await tea(driver)
-    driver.put("bee", here=True, role=False, tz="Asia/Tokyo")
-    code = (await driver.says("ben", "member link", private=True)).split("code: ")[1].strip("`")[:14]
-    await driver.says("bee", f"member link {code}", private=True)
-    await driver.agrees("bee", "Join them")
-    assert "Time zone: Tokyo" in await driver.says("bee", "settings")
-    assert "Time zone: Tokyo" in await driver.says("ben", "settings"), "this one tells none"
-    moved = rig.slack.people["U0BEN"] | {"tz": "Africa/Nairobi"}
-    rig.slack.people["U0BEN"] = moved
-    await rig.deliver("events_api", driver.people["ben"].event(type="user_change", user=moved))
-    assert "Time zone: Nairobi" in await driver.says("ben", "settings")
-    await driver.says("ben", "settings zone:Lima")
-    await driver.passes(days=1)
-    assert "Time zone: Lima" in await driver.says("bee", "settings")
+async def test_latest_profile_timezone_wins_unless_one_is_set_explicitly(rig: SlackRig) -> None:
+    driver = await SlackPlatformDriver(rig).open()
+    await set_up_group(driver)
+    driver.set_account("bee", in_channel=True, has_role=False, tz="Asia/Tokyo")
+    code = (await driver.run_command("ben", "member link", private=True)).split("code: ")[1].strip("`")[:14]
+    await driver.run_command("bee", f"member link {code}", private=True)
+    await driver.click("bee", "Join them")
+    assert "Time zone: Tokyo" in await driver.run_command("bee", "settings")
+    assert "Time zone: Tokyo" in await driver.run_command("ben", "settings"), "this one tells none"
+    moved = rig.slack.users["U0BEN"] | {"tz": "Africa/Nairobi"}
+    rig.slack.users["U0BEN"] = moved
+    await rig.deliver("events_api", driver.people["ben"].make_event_payload(type="user_change", user=moved))
+    assert "Time zone: Nairobi" in await driver.run_command("ben", "settings")
+    await driver.run_command("ben", "settings zone:Lima")
+    await driver.advance(days=1)
+    assert "Time zone: Lima" in await driver.run_command("bee", "settings")
 
 
 # Slack
 
 
-async def test_a_rate_limit_is_waited_for_and_a_fault_changes_nobody(slack: Loopback, rig: Rig) -> None:
-    driver = await OnSlack(rig).open()
-    await tea(driver)
-    driver.put("eve", here=False, role=False)
-    driver.put("zoe", here=True, role=False)
-    slack.faults["conversations.members"] += [None, Fault(500)]  # On the second page.
-    await driver.passes(days=1)
-    assert "left the channel" not in await driver.says("ana", "member list")
-    limit = Fault(429, "ratelimited", {"Retry-After": "0"})
+async def test_slack_sync_retries_rate_limits_and_changes_nothing_on_error(
+    slack: FakeSlack, rig: SlackRig
+) -> None:
+    driver = await SlackPlatformDriver(rig).open()
+    await set_up_group(driver)
+    driver.set_account("eve", in_channel=False, has_role=False)
+    driver.set_account("zoe", in_channel=True, has_role=False)
+    slack.faults["conversations.members"] += [None, InjectedFault(500)]  # On the second page.
+    await driver.advance(days=1)
+    assert "left the channel" not in await driver.run_command("ana", "member list")
+    limit = InjectedFault(429, "ratelimited", {"Retry-After": "0"})
     slack.faults["conversations.members"] += [None, limit]
     slack.faults["users.info"].append(limit)
-    slack.people["U0BEN"]["deleted"] = True
-    await driver.passes(hours=1)
-    assert "Ben (left the channel), Eve (left the channel)" in await driver.says("ana", "member list")
-    assert "You are no longer in the channel of Tea." in await driver.says("eve", "poll list", private=True)
+    slack.users["U0BEN"]["deleted"] = True
+    await driver.advance(hours=1)
+    assert "Ben (left the channel), Eve (left the channel)" in await driver.run_command("ana", "member list")
+    assert "You are no longer in the channel of Tea." in await driver.run_command(
+        "eve", "poll list", private=True
+    )
 
 
-async def test_who_left_a_public_channel_stays(slack: Loopback, rig: Rig) -> None:
-    driver = await OnSlack(rig).open()
-    slack.private = set()
-    await tea(driver)
-    driver.put("eve", here=False, role=False)
-    await driver.passes(days=1)
-    assert "You voted yes." in await driver.says("eve", "vote P-1 yes", private=True)
-    assert not slack.called("conversations.members")
+async def test_leaving_a_public_channel_keeps_membership(slack: FakeSlack, rig: SlackRig) -> None:
+    driver = await SlackPlatformDriver(rig).open()
+    slack.private_channels = set()
+    await set_up_group(driver)
+    driver.set_account("eve", in_channel=False, has_role=False)
+    await driver.advance(days=1)
+    assert "You voted yes." in await driver.run_command("eve", "vote P-1 yes", private=True)
+    assert not slack.list_calls("conversations.members")
     for private, is_gone in (({CHANNEL}, True), (set(), False)):
-        slack.private = private
-        await driver.passes(days=1)
-        assert ("Eve (left the channel)" in await driver.says("ana", "member list")) is is_gone
+        slack.private_channels = private
+        await driver.advance(days=1)
+        assert ("Eve (left the channel)" in await driver.run_command("ana", "member list")) is is_gone
 
 
-async def test_user_groups_count_everybody_once_and_bring_nobody_back_unasked(
-    slack: Loopback, rig: Rig
+async def test_user_group_sync_counts_members_once_and_does_not_readd_leavers(
+    slack: FakeSlack, rig: SlackRig
 ) -> None:
-    driver = await OnSlack(rig).open()
+    driver = await SlackPlatformDriver(rig).open()
     for name in ("ana", "ben", "eve"):
-        driver.put(name, here=True, role=True)
-    user_group(slack, "youth", driver.people["ana"], driver.people["ben"])
-    assert "3 people can vote." in await driver.says("ana", 'group create Tea stakeholders:"@ngo, @youth"')
-    assert "3 people can vote" in await driver.says("ana", 'poll "Question 1?" closes:"in 9 days"')
-    await driver.says("ben", "member leave sure:yes")
-    await driver.says("eve", "privacy erase sure:yes")
-    await driver.passes(days=1)
-    assert "1 member" in await driver.says("ana", "member list")
-    assert "You voted yes." in await driver.votes("ben", 1)
-    user_group(slack, "ngo", deleted=True)
-    await driver.passes(days=1)
-    assert "@ngo is gone. Its 1 member can still vote." in await driver.says("ana", "inbox")
+        driver.set_account(name, in_channel=True, has_role=True)
+    set_user_group(slack, "youth", driver.people["ana"], driver.people["ben"])
+    assert "3 people can vote." in await driver.run_command(
+        "ana", 'group create Tea stakeholders:"@ngo, @youth"'
+    )
+    assert "3 people can vote" in await driver.run_command("ana", 'poll "Question 1?" closes:"in 9 days"')
+    await driver.run_command("ben", "member leave sure:yes")
+    await driver.run_command("eve", "privacy erase sure:yes")
+    await driver.advance(days=1)
+    assert "1 member" in await driver.run_command("ana", "member list")
+    assert "You voted yes." in await driver.vote_yes("ben", 1)
+    set_user_group(slack, "ngo", deleted=True)
+    await driver.advance(days=1)
+    assert "@ngo is gone. Its 1 member can still vote." in await driver.run_command("ana", "inbox")
 
 
-async def test_a_large_group_is_asked_about_once_an_hour_at_most(slack: Loopback, rig: Rig) -> None:
-    driver = await OnSlack(rig).open()
+async def test_large_group_is_synced_at_most_hourly(slack: FakeSlack, rig: SlackRig) -> None:
+    driver = await SlackPlatformDriver(rig).open()
     for name in ("ana", *(f"p{number}" for number in range(100))):
-        driver.put(name, here=True, role=True)
-    await driver.says("ana", f"group create Tea stakeholders:{ROLE}")
-    await driver.passes(seconds=1)
+        driver.set_account(name, in_channel=True, has_role=True)
+    await driver.run_command("ana", f"group create Tea stakeholders:{ROLE}")
+    await driver.advance(seconds=1)
     slack.calls.clear()
     for number in range(3):
-        await driver.says("ana", f'poll "Question {number}?"')
-        await driver.passes(minutes=15)
-    assert not slack.called("conversations.members")
-    await driver.passes(minutes=16)
-    assert (len(slack.called("users.list")), len(slack.called("conversations.members"))) == (1, 2), (
+        await driver.run_command("ana", f'poll "Question {number}?"')
+        await driver.advance(minutes=15)
+    assert not slack.list_calls("conversations.members")
+    await driver.advance(minutes=16)
+    assert (len(slack.list_calls("users.list")), len(slack.list_calls("conversations.members"))) == (1, 2), (
         "two pages"
     )
 
@@ -169,83 +176,85 @@ async def test_a_large_group_is_asked_about_once_an_hour_at_most(slack: Loopback
 # Discord
 
 
-async def test_a_month_without_us_on_the_server_costs_no_member(discord_bot: Town) -> None:
-    driver = await OnDiscord(discord_bot).open()
-    await tea(driver)
-    driver.shut_out(is_out=True)
+async def test_removing_the_bot_for_a_month_keeps_all_members(discord_bot: DiscordHarness) -> None:
+    driver = await DiscordPlatformDriver(discord_bot).open()
+    await set_up_group(driver)
+    driver.set_bot_removed(removed=True)
     for days in (1, 2, 30):
-        await driver.passes(days=days)
-    listed = await driver.says("ana", "member list", private=True)
+        await driver.advance(days=days)
+    listed = await driver.run_command("ana", "member list", private=True)
     assert "3 members" in listed
     assert "left" not in listed
 
 
-async def test_a_role_that_was_deleted_unheard_costs_no_member_and_a_rate_limit_is_waited_for(
-    discord_bot: Town,
+async def test_discord_sync_keeps_holders_of_deleted_role_and_retries_rate_limits(
+    discord_bot: DiscordHarness,
 ) -> None:
-    driver, discord = await OnDiscord(discord_bot).open(), discord_bot.discord
-    await tea(driver, by_role=True)
-    discord.guild["roles"] = [role for role in discord.guild["roles"] if role["id"] != NGO]
-    driver.put("ben", here=True, role=False)
-    driver.put("eve", here=False, role=False)
+    driver, discord = await DiscordPlatformDriver(discord_bot).open(), discord_bot.server
+    await set_up_group(driver, by_role=True)
+    discord.guild["roles"] = [role for role in discord.guild["roles"] if role["id"] != DISCORD_ROLE_ID]
+    driver.set_account("ben", in_channel=True, has_role=False)
+    driver.set_account("eve", in_channel=False, has_role=False)
     limit = {"message": "You are being rate limited.", "retry_after": 0.01, "global": False}
     discord.faults.append(
-        fake_server.Fault(
-            f"/guilds/{payloads.GUILD}/members/", 429, headers={"Via": "1.1 google"}, body=limit
+        fake_server.InjectedFault(
+            f"/guilds/{payloads.GUILD_ID}/members/", 429, headers={"Via": "1.1 google"}, body=limit
         )
     )
-    await driver.passes(days=1)
+    await driver.advance(days=1)
     assert not discord.faults
-    inbox = await driver.says("ana", "inbox")
+    inbox = await driver.run_command("ana", "inbox")
     assert "@ngo is gone. Its 1 member can still vote." in inbox
     assert "1 member left the channel: Eve." in inbox
     discord.requests.clear()
-    assert "You voted yes." in await driver.says("ben", "vote P-1 yes", private=True)
+    assert "You voted yes." in await driver.run_command("ben", "vote P-1 yes", private=True)
     assert sum("/guilds/" in request.path for request in discord.requests) == 1, "one request comes first"
 
 
-async def test_who_presses_before_we_know_that_the_role_was_deleted_gets_their_place_back(
-    discord_bot: Town,
+async def test_member_who_clicks_before_role_deletion_is_detected_is_restored(
+    discord_bot: DiscordHarness,
 ) -> None:
-    driver, discord = await OnDiscord(discord_bot).open(), discord_bot.discord
-    await tea(driver, by_role=True)
-    driver.put("eve", here=True, role=False)
-    await driver.votes("eve", 1)
-    await driver.passes(minutes=1)
-    discord.guild["roles"] = [role for role in discord.guild["roles"] if role["id"] != NGO]
-    driver.put("ben", here=True, role=False)
-    await driver.votes("ben", 1)
-    await driver.passes(minutes=1)
-    assert "You voted yes." in await driver.votes("ben", 1)
-    assert await driver.votes("eve", 1) == "You no longer have your role in Tea.", "she lost it before"
+    driver, discord = await DiscordPlatformDriver(discord_bot).open(), discord_bot.server
+    await set_up_group(driver, by_role=True)
+    driver.set_account("eve", in_channel=True, has_role=False)
+    await driver.vote_yes("eve", 1)
+    await driver.advance(minutes=1)
+    discord.guild["roles"] = [role for role in discord.guild["roles"] if role["id"] != DISCORD_ROLE_ID]
+    driver.set_account("ben", in_channel=True, has_role=False)
+    await driver.vote_yes("ben", 1)
+    await driver.advance(minutes=1)
+    assert "You voted yes." in await driver.vote_yes("ben", 1)
+    assert await driver.vote_yes("eve", 1) == "You no longer have your role in Tea.", "she lost it before"
 
 
-async def test_who_lost_the_role_does_not_vote_from_another_server(discord_bot: Town) -> None:
-    driver = await OnDiscord(discord_bot).open()
-    await tea(driver, by_role=True)
-    ben, eve = (replace(discord_bot.person(name), guild="999000000000000001") for name in ("ben", "eve"))
-    await eve.uses("wg", line="vote P-1 yes group:Tea")
-    details = await eve.uses("wg", line="poll show P-1 group:Tea")
+async def test_member_without_role_cannot_vote_from_another_server(discord_bot: DiscordHarness) -> None:
+    driver = await DiscordPlatformDriver(discord_bot).open()
+    await set_up_group(driver, by_role=True)
+    ben, eve = (replace(discord_bot.add_user(name), guild_id="999000000000000001") for name in ("ben", "eve"))
+    await eve.run_command("wg", line="vote P-1 yes group:Tea")
+    details = await eve.run_command("wg", line="poll show P-1 group:Tea")
     for name in ("ben", "eve"):
-        driver.put(name, here=True, role=False)
+        driver.set_account(name, in_channel=True, has_role=False)
     error = "You no longer have your role in Tea."
-    assert (await ben.uses("wg", line="vote P-1 yes group:Tea")).text == error
-    assert (await eve.presses("Take my vote back", details.data)).text == error
+    assert (await ben.run_command("wg", line="vote P-1 yes group:Tea")).text == error
+    assert (await eve.click("Take my vote back", details.data)).text == error
 
 
 @pytest.mark.logs_errors("look_fault")
-async def test_a_fault_of_ours_does_not_end_the_looks(rig: Rig, caplog: pytest.LogCaptureFixture) -> None:
+async def test_sync_loop_continues_after_unexpected_error(
+    rig: SlackRig, caplog: pytest.LogCaptureFixture
+) -> None:
     class FailingSync(MemberSync[Any]):
         tries = 0
 
-        async def look(self) -> None:
+        async def sync_due(self) -> None:
             self.tries += 1
             if self.tries > 3:
                 has_continued.set()
             else:
                 raise ValueError
 
-    has_continued, source = asyncio.Event(), SlackMemberSource(rig.workspaces, Directory(rig.workspaces))
+    has_continued, source = asyncio.Event(), SlackMemberSource(rig.workspaces, UserDirectory(rig.workspaces))
     running = asyncio.create_task(FailingSync(rig.app.engine, rig.app.clock, source).run(0))
     await asyncio.wait(
         {running, asyncio.create_task(has_continued.wait())}, return_when=asyncio.FIRST_COMPLETED
@@ -254,17 +263,17 @@ async def test_a_fault_of_ours_does_not_end_the_looks(rig: Rig, caplog: pytest.L
     assert "a look failed" in caplog.text
 
 
-async def test_many_are_asked_for_by_their_ids_and_who_is_missing_once_more(discord_bot: Town) -> None:
-    driver, discord = await OnDiscord(discord_bot).open(), discord_bot.discord
-    await tea(driver, by_role=True)
+async def test_members_are_fetched_in_bulk_and_missing_ones_individually(discord_bot: DiscordHarness) -> None:
+    driver, discord = await DiscordPlatformDriver(discord_bot).open(), discord_bot.server
+    await set_up_group(driver, by_role=True)
     for number in range(20):
-        driver.put("z" * (number + 4), here=True, role=True)
-        await driver.votes("z" * (number + 4), 1)
-    driver.put("ben", here=True, role=False)
-    driver.put("eve", here=False, role=False)
+        driver.set_account("z" * (number + 4), in_channel=True, has_role=True)
+        await driver.vote_yes("z" * (number + 4), 1)
+    driver.set_account("ben", in_channel=True, has_role=False)
+    driver.set_account("eve", in_channel=False, has_role=False)
     discord.requests.clear()
-    await driver.passes(days=1)
+    await driver.advance(days=1)
     assert sum("/members/" in request.path for request in discord.requests) == 1
-    inbox = await driver.says("ana", "inbox")
+    inbox = await driver.run_command("ana", "inbox")
     assert "1 member lost their role: Ben." in inbox
     assert "1 member left the channel: Eve." in inbox

@@ -14,190 +14,201 @@ from random import Random  # noqa: TID251 - with a seed
 
 import pytest
 
-from tests.adapters.cross_platform import ROLE, OnConsole, OnDiscord, OnSlack, Scene
-from tests.adapters.discord.harness import Town
-from tests.adapters.slack.harness import Rig
+from tests.adapters.cross_platform import (
+    ROLE,
+    ConsolePlatformDriver,
+    DiscordPlatformDriver,
+    PlatformDriver,
+    SlackPlatformDriver,
+)
+from tests.adapters.discord.harness import DiscordHarness
+from tests.adapters.slack.harness import SlackRig
 from tests.support.harness import World
 
 HISTORIES = int(os.environ.get("HISTORIES", "1"))
 STEPS = 18
-ACCOUNTS = {name: name for name in ("ana", "ben", "cleo", "dan", "eve", "finn")} | {
+ACCOUNT_OWNERS = {name: name for name in ("ana", "ben", "cleo", "dan", "eve", "finn")} | {
     "bee": "ben",
     "dee": "dan",
 }
 """The owner of each account. Ana creates the group, Ben and Cleo join, Dan and Eve join through the role, and
 Finn holds the role but never acts.
 """
-KINDS = Counter(here=4, role=4, vote=5, poll=2, leave=1, join=1, away=1, kicked=1)
+STEP_WEIGHTS = Counter(here=4, role=4, vote=5, poll=2, leave=1, join=1, away=1, kicked=1)
 
 
 @dataclass
-class Poll:
+class ModelPoll:
     roll: set[str]
-    free: int
+    reserved: int
     """The number of roll entries reserved for role holders who could not be identified."""
     voted: set[str] = field(default_factory=set)
 
 
 @dataclass
-class Model:
-    here: set[str] = field(default_factory=lambda: set(ACCOUNTS))
-    holders: set[str] = field(default_factory=lambda: {"ana", "dan", "eve", "finn"})
+class MembershipModel:
+    in_channel: set[str] = field(default_factory=lambda: set(ACCOUNT_OWNERS))
+    role_holders: set[str] = field(default_factory=lambda: {"ana", "dan", "eve", "finn"})
     """Like `in_channel`, a set of accounts. The other fields hold people."""
     members: set[str] = field(default_factory=lambda: {"ana", "ben", "cleo", "dan", "eve"})
     by_role: set[str] = field(default_factory=lambda: {"dan", "eve"})
     former: set[str] = field(default_factory=set)
     away: set[str] = field(default_factory=set)
-    polls: dict[int, Poll] = field(default_factory=dict)
+    polls: dict[int, ModelPoll] = field(default_factory=dict)
 
-    def is_here(self, person: str) -> bool:
-        return any(ACCOUNTS[account] == person for account in self.here)
+    def is_in_channel(self, person: str) -> bool:
+        return any(ACCOUNT_OWNERS[account] == person for account in self.in_channel)
 
     def has_role(self, person: str) -> bool:
-        return any(ACCOUNTS[account] == person for account in self.holders)
+        return any(ACCOUNT_OWNERS[account] == person for account in self.role_holders)
 
     def is_present(self, person: str) -> bool:
         return (
             person in self.members
-            and self.is_here(person)
+            and self.is_in_channel(person)
             and (person not in self.by_role or self.has_role(person))
         )
 
     @property
-    def unmet(self) -> int:
-        return sum(ACCOUNTS[account] not in self.members | self.former for account in self.holders)
+    def unknown_holder_count(self) -> int:
+        return sum(ACCOUNT_OWNERS[account] not in self.members | self.former for account in self.role_holders)
 
-    def comes_by_role(self, person: str) -> None:
+    def join_by_role(self, person: str) -> None:
         self.members.add(person)
         self.by_role.add(person)
         self.former.discard(person)
         for poll in self.polls.values():
-            if person not in poll.roll and poll.free:
+            if person not in poll.roll and poll.reserved:
                 poll.roll.add(person)
-                poll.free -= 1
+                poll.reserved -= 1
 
-    def awaited(self, poll: Poll) -> set[str]:
+    def get_pending_voters(self, poll: ModelPoll) -> set[str]:
         return set(filter(self.is_present, poll.roll)) - poll.voted
 
 
 @dataclass
-class History:
-    scene: Scene
-    chance: Random
-    model: Model = field(default_factory=Model)
+class RandomHistory:
+    driver: PlatformDriver
+    rng: Random
+    model: MembershipModel = field(default_factory=MembershipModel)
     steps: list[str] = field(default_factory=list)
 
-    def check(self, holds: bool, said: str) -> None:
-        assert holds, f"{said}\nafter: {'; '.join(self.steps)}\n{self.model}"
+    def check(self, condition: bool, text: str) -> None:
+        assert condition, f"{text}\nafter: {'; '.join(self.steps)}\n{self.model}"
 
-    def put(self, name: str) -> None:
-        self.scene.put(name, here=name in self.model.here, role=name in self.model.holders)
+    def update_account(self, name: str) -> None:
+        self.driver.set_account(
+            name, in_channel=name in self.model.in_channel, has_role=name in self.model.role_holders
+        )
 
-    async def found(self) -> None:
-        driver = self.scene
-        for name in ACCOUNTS:
-            self.put(name)
-        assert "4 people can vote." in await driver.says("ana", f"group create Tea stakeholders:{ROLE}")
-        await driver.says("ana", "group set joining:open")
-        await driver.says(
+    async def create_group(self) -> None:
+        driver = self.driver
+        for name in ACCOUNT_OWNERS:
+            self.update_account(name)
+        assert "4 people can vote." in await driver.run_command(
+            "ana", f"group create Tea stakeholders:{ROLE}"
+        )
+        await driver.run_command("ana", "group set joining:open")
+        await driver.run_command(
             "ana", 'poll "Question 1?" closes:"in 1 hour"'
         )  # Voter rolls are fixed once this poll has closed.
-        await driver.passes(seconds=20)
+        await driver.advance(seconds=20)
         for name in ("ben", "cleo"):
-            await driver.says(name, "member join ngo")
+            await driver.run_command(name, "member join ngo")
         for name in ("dan", "eve"):
-            await driver.votes(name, 1)
+            await driver.vote_yes(name, 1)
         for second in ("bee", "dee"):
             code = re.findall(
-                r"\w{4}-\w{4}-\w{4}", await driver.says(ACCOUNTS[second], "member link", private=True)
+                r"\w{4}-\w{4}-\w{4}",
+                await driver.run_command(ACCOUNT_OWNERS[second], "member link", private=True),
             )[0]
-            await driver.says(second, f"member link {code}", private=True)
-            await driver.agrees(second, "Join them")
-        if driver.lists_roles:
-            self.model.comes_by_role("finn")
-        await driver.passes(hours=2)
+            await driver.run_command(second, f"member link {code}", private=True)
+            await driver.click(second, "Join them")
+        if driver.lists_role_holders:
+            self.model.join_by_role("finn")
+        await driver.advance(hours=2)
 
-    async def step(self) -> None:
-        (kind,) = self.chance.sample(list(KINDS), 1, counts=KINDS.values())
-        name, driver, model = self.chance.choice(list(ACCOUNTS)[1:]), self.scene, self.model
-        person = ACCOUNTS[name]
+    async def run_step(self) -> None:
+        (kind,) = self.rng.sample(list(STEP_WEIGHTS), 1, counts=STEP_WEIGHTS.values())
+        name, driver, model = self.rng.choice(list(ACCOUNT_OWNERS)[1:]), self.driver, self.model
+        person = ACCOUNT_OWNERS[name]
         self.steps.append(f"{kind} {name}")
-        can_act = name in model.here and model.is_present(person)
+        can_act = name in model.in_channel and model.is_present(person)
         match kind:
             case "here" | "role" if person not in model.former:
-                await self.change(name, kind)
-            case "vote" if name in model.here:
-                await self.vote(name, private=can_act and self.chance.random() < 0.3)
+                await self.toggle(name, kind)
+            case "vote" if name in model.in_channel:
+                await self.vote(name, private=can_act and self.rng.random() < 0.3)
             case "poll" if len(model.polls) < 3:
-                await self.ask()
+                await self.open_poll()
             case "leave" if can_act:
-                await driver.says(name, "member leave sure:yes")
+                await driver.run_command(name, "member leave sure:yes")
                 model.members.remove(person)
                 model.by_role.discard(person)
                 model.away.discard(person)
                 model.former.add(person)
-            case "join" if name in model.here and person in model.former:
-                await driver.says(name, "member join ngo")
+            case "join" if name in model.in_channel and person in model.former:
+                await driver.run_command(name, "member join ngo")
                 model.members.add(person)
                 model.former.remove(person)
                 if model.has_role(person):
-                    model.comes_by_role(person)
+                    model.join_by_role(person)
             case "away" if can_act:
-                await driver.says(name, 'away until:"in 90 days"')
+                await driver.run_command(name, 'away until:"in 90 days"')
                 model.away.add(person)
             case "kicked":  # Removing the bot must not affect any membership.
-                driver.shut_out(is_out=True)
-                await driver.passes(days=1)
-                driver.shut_out(is_out=False)
-                await driver.passes(hours=1)
+                driver.set_bot_removed(removed=True)
+                await driver.advance(days=1)
+                driver.set_bot_removed(removed=False)
+                await driver.advance(hours=1)
             case _:
                 self.steps.pop()
-        await driver.passes(minutes=11)
+        await driver.advance(minutes=11)
 
-    async def change(self, name: str, what: str) -> None:
+    async def toggle(self, name: str, change: str) -> None:
         """Toggle an account's presence or role, and reveal it by a restart, the daily sync, an event or a click."""
-        driver, model, person = self.scene, self.model, ACCOUNTS[name]
+        driver, model, person = self.driver, self.model, ACCOUNT_OWNERS[name]
         was_present = model.is_present(person)
-        if what == "here":
-            model.here ^= {name}
-            if not driver.lists_roles:
-                model.holders.discard(name)
-        elif name in model.here:
-            model.holders ^= {name}
-        self.put(name)
+        if change == "here":
+            model.in_channel ^= {name}
+            if not driver.lists_role_holders:
+                model.role_holders.discard(name)
+        elif name in model.in_channel:
+            model.role_holders ^= {name}
+        self.update_account(name)
         triggers = ["start", "day"]
         if driver.has_events and person in model.members:
             triggers += ["event"] * 2
-        is_back = not was_present and model.is_present(person) and name in model.here
-        has_lost_role = was_present and not model.is_present(person) and what == "role"
+        is_back = not was_present and model.is_present(person) and name in model.in_channel
+        has_lost_role = was_present and not model.is_present(person) and change == "role"
         if model.polls and (
-            (is_back and (what == "here" or not driver.lists_roles))
-            or (has_lost_role and not driver.lists_roles)
+            (is_back and (change == "here" or not driver.lists_role_holders))
+            or (has_lost_role and not driver.lists_role_holders)
         ):
             triggers += ["press"] * 4
-        trigger = self.chance.choice(triggers)
+        trigger = self.rng.choice(triggers)
         self.steps[-1] += f" ({trigger})"
         if trigger == "press":
             if is_back and person in model.by_role:
-                model.comes_by_role(person)
+                model.join_by_role(person)
             await self.vote(name, private=has_lost_role)
         elif trigger == "event":
-            await driver.tell(name, what)
+            await driver.send_event(name, change)
         else:
-            await (driver.starts_again() if trigger == "start" else driver.passes(days=1))
+            await (driver.restart_sync() if trigger == "start" else driver.advance(days=1))
 
     async def vote(self, name: str, *, private: bool) -> None:
-        model, person = self.model, ACCOUNTS[name]
+        model, person = self.model, ACCOUNT_OWNERS[name]
         if not model.polls:
             return
-        number = self.chance.choice(list(model.polls))
+        number = self.rng.choice(list(model.polls))
         text = await (
-            self.scene.says(name, f"vote P-{number} yes", private=True)
+            self.driver.run_command(name, f"vote P-{number} yes", private=True)
             if private
-            else self.scene.votes(name, number)
+            else self.driver.vote_yes(name, number)
         )
         if person not in model.members and model.has_role(person):
-            model.comes_by_role(person)
+            model.join_by_role(person)
         can_vote = model.is_present(person) and person in model.polls[number].roll
         self.check(
             bool(re.search("You voted yes|already yes", text)) is can_vote, f"{name} on P-{number}: {text}"
@@ -205,37 +216,41 @@ class History:
         if can_vote:
             model.polls[number].voted.add(person)
 
-    async def ask(self) -> None:
-        driver, model, number = self.scene, self.model, len(self.model.polls) + 2
-        await driver.says("ana", f'poll "Question {number}?" closes:"in 25 days"')
-        await driver.passes(seconds=20)
-        poll = model.polls[number] = Poll(set(filter(model.is_present, model.members)), model.unmet)
-        text = await driver.says("ana", f"poll show P-{number}")
-        self.check(f"0 of {len(poll.roll) + poll.free}" in text, text)
+    async def open_poll(self) -> None:
+        driver, model, number = self.driver, self.model, len(self.model.polls) + 2
+        await driver.run_command("ana", f'poll "Question {number}?" closes:"in 25 days"')
+        await driver.advance(seconds=20)
+        poll = model.polls[number] = ModelPoll(
+            set(filter(model.is_present, model.members)), model.unknown_holder_count
+        )
+        text = await driver.run_command("ana", f"poll show P-{number}")
+        self.check(f"0 of {len(poll.roll) + poll.reserved}" in text, text)
 
-    async def compare(self) -> None:
-        driver, model = self.scene, self.model
-        await driver.passes(days=1)  # The daily sync recounts the roles.
-        listed = (await driver.says("ana", "member list")).casefold()
+    async def assert_matches_model(self) -> None:
+        driver, model = self.driver, self.model
+        await driver.advance(days=1)  # The daily sync recounts the roles.
+        listed = (await driver.run_command("ana", "member list")).casefold()
         # Members are listed under the account that joined last.
-        listed = re.sub(r"\w+", lambda word: ACCOUNTS.get(word[0], word[0]), listed)
-        for name, person in ACCOUNTS.items():
-            is_member, is_here = person in model.members, model.is_here(person)
+        listed = re.sub(r"\w+", lambda word: ACCOUNT_OWNERS.get(word[0], word[0]), listed)
+        for name, person in ACCOUNT_OWNERS.items():
+            is_member, is_here = person in model.members, model.is_in_channel(person)
             self.check(bool(re.search(rf"\b{person}\b", listed)) is is_member, f"{person}: {listed}")
             self.check((f"{person} (left the channel)" in listed) is (is_member and not is_here), listed)
             lost_role = is_member and is_here and not model.is_present(person)
             self.check((f"{person} (lost the role)" in listed) is lost_role, listed)
-            inbox = await driver.says(name, "inbox", private=True)
+            inbox = await driver.run_command(name, "inbox", private=True)
             for number, poll in model.polls.items():
                 is_pending = f"Question {number}?" in inbox
                 self.check(
-                    is_pending is (person in model.awaited(poll))
+                    is_pending is (person in model.get_pending_voters(poll))
                     or (person in model.away and not is_pending),
                     f"{name}: {inbox}",
                 )
         for number, poll in model.polls.items():
-            missing = len(model.awaited(poll) - model.away) + min(poll.free, model.unmet)
-            text = await driver.says("ana", f"poll close P-{number} sure:yes")
+            missing = len(model.get_pending_voters(poll) - model.away) + min(
+                poll.reserved, model.unknown_holder_count
+            )
+            text = await driver.run_command("ana", f"poll close P-{number} sure:yes")
             # A poll also closes if the missing votes cannot change the result.
             match = re.search(r"(\d+) (person has|people have) not voted yet", text)
             self.check(
@@ -244,25 +259,25 @@ class History:
             )
 
 
-async def play(scene: Scene, seed: int) -> None:
-    history = History(scene, Random(seed))
-    await history.found()
-    await history.ask()
+async def run_history(driver: PlatformDriver, seed: int) -> None:
+    history = RandomHistory(driver, Random(seed))
+    await history.create_group()
+    await history.open_poll()
     for _ in range(STEPS):
-        await history.step()
-    await history.compare()
+        await history.run_step()
+    await history.assert_matches_model()
 
 
 @pytest.mark.parametrize("seed", range(3 * HISTORIES))
-async def test_on_the_console(world: World, seed: int) -> None:
-    await play(await OnConsole(world).open(), seed)
+async def test_console_membership_matches_model(world: World, seed: int) -> None:
+    await run_history(await ConsolePlatformDriver(world).open(), seed)
 
 
 @pytest.mark.parametrize("seed", range(1000, 1000 + HISTORIES))
-async def test_on_slack(rig: Rig, seed: int) -> None:
-    await play(await OnSlack(rig).open(), seed)
+async def test_slack_membership_matches_model(rig: SlackRig, seed: int) -> None:
+    await run_history(await SlackPlatformDriver(rig).open(), seed)
 
 
 @pytest.mark.parametrize("seed", range(2000, 2000 + HISTORIES))
-async def test_on_discord(discord_bot: Town, seed: int) -> None:
-    await play(await OnDiscord(discord_bot).open(), seed)
+async def test_discord_membership_matches_model(discord_bot: DiscordHarness, seed: int) -> None:
+    await run_history(await DiscordPlatformDriver(discord_bot).open(), seed)

@@ -23,7 +23,7 @@ from tests.bench import (
     vote,
     web,
 )
-from tests.bench.measure import Measure
+from tests.bench.measure import Measurement
 
 BENCHES = {
     "dispatch": dispatch.run,
@@ -42,22 +42,22 @@ BENCHES = {
 }
 
 
-def main(wanted: list[str]) -> int:
+def main(names: list[str]) -> int:
     """Run the named benchmarks, or all of them, and return the exit code.
 
     A failing benchmark does not stop the others.
     """
-    if unknown := [name for name in wanted if name not in BENCHES]:
+    if unknown := [name for name in names if name not in BENCHES]:
         print(f"There is no bench {unknown[0]}. There are: {', '.join(BENCHES)}", file=sys.stderr)
         return 2
-    measures: list[Measure] = []
+    measures: list[Measurement] = []
     failed: list[str] = []
     print(f"{'measure':34} {'value':>12} {'unit':10} {'floor':>12} {'ratio':>8}", flush=True)
-    for name in wanted or BENCHES:
+    for name in names or BENCHES:
         try:
             for measure in BENCHES[name]():
                 measures.append(measure)
-                print(_line(measure), flush=True)
+                print(_format_row(measure), flush=True)
                 lines = ",\n".join(json.dumps(item.to_json()) for item in measures)
                 Path("bench.json").write_text(f"[\n{lines}\n]\n", encoding="utf-8")
         except Exception:  # noqa: BLE001 - it is printed, and the run fails
@@ -68,7 +68,7 @@ def main(wanted: list[str]) -> int:
     return 1 if failed else 0
 
 
-def _line(measure: Measure) -> str:
+def _format_row(measure: Measurement) -> str:
     baseline = "" if measure.floor is None else f"{measure.floor:12,.4f}"
     ratio = "" if measure.ratio is None else f"{measure.ratio:7.2f}×"
     return f"{measure.name:34} {measure.value:12,.4f} {measure.unit:10} {baseline:>12} {ratio:>8}"

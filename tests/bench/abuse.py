@@ -23,30 +23,30 @@ from aiohttp import ClientError, ClientSession, web
 
 from adapters.common.links.signing import LinkClaims, LinkPurpose, LinkSigner
 from adapters.console.gateway import RecordingGateway
-from adapters.console.simulation import pass_time
-from adapters.email.inbound.imap import opened
+from adapters.console.simulation import advance_clock
+from adapters.email.inbound.imap import open_mailbox
 from bot.addresses import AccountRef, ChannelRef
-from bot.app.bootstrap import App, build
+from bot.app.bootstrap import App, build_app
 from bot.frozen import frozen
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
-from bot.ports import ADDRESSES, SentEmail
+from bot.ports import EMAIL_ADDRESS_NAMESPACE, SentEmail
 from bot.system import SystemClock, VirtualClock
-from storage.engine.vault import StoredVault
+from storage.engine.vault import DatabaseVault
 from storage.groups import groups
 from storage.polls import polls
 from storage.session import UnitOfWork
-from tests.adapters.slack.users import signed
-from tests.bench.attacks import ATTACKS, LIST, POST
-from tests.bench.group_builder import folder
-from tests.bench.measure import worked
-from tests.support.program import environment, free_port, started
+from tests.adapters.slack.users import make_signature_headers
+from tests.bench.attacks import ATTACKS, LIST_ADDRESS, POST_ID
+from tests.bench.group_builder import temporary_folder
+from tests.bench.measure import get_cpu_seconds
+from tests.support.program import get_free_port, make_environment, start_program
 
 MEMBERS, POLLS, ACTIONS, MAILS = 300, 60, 100, 300
-RATE, SECONDS = 20, 6.0
+VOTES_PER_SECOND, SECONDS = 20, 6.0
 """The voting rate, and the duration of each attack."""
-ALLOWED = 0.1
+MAX_VOTE_SECONDS = 0.1
 """The target for the slowest vote."""
-LOST = 3.0
+SLACK_TIMEOUT_SECONDS = 3.0
 """The time after which Slack tells the user that the command failed."""
 _SECRET, _KEY = "slack-secret", "a-secret-of-more-than-thirty-two-letters"
 _TEAM, _CHANNEL = "T1", "C1"
@@ -56,53 +56,53 @@ _MEMBER = AccountRef("web", "", "a-member-without-an-app")
 
 
 @frozen
-class Vote:
+class VoteTiming:
     """The latency of a vote, and the server's total CPU time meanwhile, which other load does not affect."""
 
-    took: float
-    worked: float
+    wall_seconds: float
+    cpu_seconds: float
 
 
 @frozen
-class Votes:
+class AttackResult:
     """The vote timings during an attack, and the number of responses to the attacker by status."""
 
-    votes: list[Vote]
-    answered: Mapping[str, int]
+    votes: list[VoteTiming]
+    status_counts: Mapping[str, int]
 
     def __str__(self) -> str:
-        wall, cpu = [vote.took for vote in self.votes], [vote.worked for vote in self.votes]
+        wall, cpu = [vote.wall_seconds for vote in self.votes], [vote.cpu_seconds for vote in self.votes]
         numbers = median(wall), max(wall), median(cpu), max(cpu)
         times = " ".join(f"{value * 1000:8.0f}" for value in numbers)
-        return f"{times}  {json.dumps(self.answered)}"
+        return f"{times}  {json.dumps(self.status_counts)}"
 
 
 # Test data
 
 
-async def prepared(place: Path) -> None:
+async def prepare_database(directory: Path) -> None:
     """Create a public Slack group with polls, action items and stored email addresses."""
     now = datetime.now(UTC)  # noqa: TID251 - the program has the real clock
     clock = VirtualClock(now - timedelta(days=4))
-    app = build(
-        f"sqlite:///{place / 'convenor.db'}",
+    app = build_app(
+        f"sqlite:///{directory / 'convenor.db'}",
         {"slack": RecordingGateway(), "web": RecordingGateway()},
         clock=clock,
     )
-    await _says(app, 0, '/group create "Harmattan"')
+    await _run_command(app, 0, '/group create "Harmattan"')
     for number in range(MEMBERS):
-        await _says(app, number, "/member join government")
-    await _says(app, 0, "/group set public:yes address:harmattan")
-    await pass_time(clock, app.scheduler, timedelta(days=3))
+        await _run_command(app, number, "/member join government")
+    await _run_command(app, 0, "/group set public:yes address:harmattan")
+    await advance_clock(clock, app.scheduler, timedelta(days=3))
     for number in range(POLLS):
-        await _says(app, 0, f'/poll open "Adopt draft {number}?" closes:"in 9 days"')
+        await _run_command(app, 0, f'/poll open "Adopt draft {number}?" closes:"in 9 days"')
     for number in range(ACTIONS):
-        await _says(app, number, f'/action add "Write part {number}" due:"in 9 days"')
-    await _says(app, 1, "/member join government", _MEMBER, ChannelRef("web", "", "harmattan"))
-    await _says(app, 0, "/member confirm Amina")
-    vault = StoredVault(app.store, _KEY)
+        await _run_command(app, number, f'/action add "Write part {number}" due:"in 9 days"')
+    await _run_command(app, 1, "/member join government", _MEMBER, ChannelRef("web", "", "harmattan"))
+    await _run_command(app, 0, "/member confirm Amina")
+    vault = DatabaseVault(app.store, _KEY)
     for number in range(MAILS):
-        await vault.put(ADDRESSES, f"web:/someone{number}", f"someone{number}@example.org")
+        await vault.put(EMAIL_ADDRESS_NAMESPACE, f"web:/someone{number}", f"someone{number}@example.org")
     await app.store.write(lambda tx: _post_on_list(tx, now))
     await app.close()
 
@@ -111,20 +111,22 @@ def _post_on_list(tx: UnitOfWork, now: datetime) -> None:
     """Record the last poll as posted to a mailing list, where anyone can reply to it."""
     poll = polls.find_by_number(tx, 1, POLLS, None)
     assert poll is not None
-    groups.add_channel(tx, poll.group_id, str(ChannelRef("web", "", LIST)), now)
-    tx.keep_letter(SentEmail(POST, AccountRef("web", "", LIST), (poll.key,), "", now, poll.closes_at))
+    groups.add_channel(tx, poll.group_id, str(ChannelRef("web", "", LIST_ADDRESS)), now)
+    tx.save_sent_email(
+        SentEmail(POST_ID, AccountRef("web", "", LIST_ADDRESS), (poll.key,), "", now, poll.closes_at)
+    )
 
 
-async def _says(
-    app: App, number: int, line: str, who: AccountRef | None = None, where: ChannelRef | None = None
+async def _run_command(
+    app: App, number: int, line: str, actor: AccountRef | None = None, channel: ChannelRef | None = None
 ) -> None:
     request = Request(
-        f"{who} {number} {line}",
-        who or AccountRef("slack", _TEAM, f"U{number}"),
-        where or ChannelRef("slack", _TEAM, _CHANNEL),
+        f"{actor} {number} {line}",
+        actor or AccountRef("slack", _TEAM, f"U{number}"),
+        channel or ChannelRef("slack", _TEAM, _CHANNEL),
         RequestSource.LINE,
         line=line,
-        known=PlatformInfo(name="Amina" if who else f"voter{number}"),
+        platform_info=PlatformInfo(name="Amina" if actor else f"voter{number}"),
     )
     reply = await app.engine.handle(request)
     assert isinstance(reply, Reply), (line, reply)
@@ -135,31 +137,31 @@ async def _says(
 
 
 @frozen
-class Program:
+class ServerProcess:
     """A running Convenor process, with the URL of its fake Slack API and the port of its IMAP server."""
 
     port: int
-    process: int
-    slack: str
-    mailbox: int
+    pid: int
+    slack_url: str
+    imap_port: int
 
     @property
-    def worked(self) -> float:
+    def cpu_seconds(self) -> float:
         """The CPU time that the process has used in all threads."""
-        return worked(self.process)
+        return get_cpu_seconds(self.pid)
 
 
 @asynccontextmanager
-async def running(place: Path) -> AsyncIterator[Program]:
-    port, imap_port = free_port(), free_port()
+async def run_server(directory: Path) -> AsyncIterator[ServerProcess]:
+    port, imap_port = get_free_port(), get_free_port()
     platforms = web.Application()
-    platforms.router.add_route("*", "/{path:.*}", _answer)
+    platforms.router.add_route("*", "/{path:.*}", _handle_slack_api)
     runner = web.AppRunner(platforms, access_log=None)
     await runner.setup()
     await web.TCPSite(runner, "127.0.0.1", 0).start()
     url = f"http://127.0.0.1:{runner.addresses[0][1]}"
-    env = environment(
-        place,
+    env = make_environment(
+        directory,
         SLACK_BOT_TOKEN="xoxb-1",
         SLACK_SIGNING_SECRET=_SECRET,
         CONVENOR_SLACK_API_URL=f"{url}/api",
@@ -174,16 +176,16 @@ async def running(place: Path) -> AsyncIterator[Program]:
         CONVENOR_TRUSTED_PROXY="127.0.0.1",
         CONVENOR_IMAP_URL=f"imap://bot:secret@127.0.0.1:{imap_port}",
     )
-    with (place / "log").open("wb") as log:
+    with (directory / "log").open("wb") as log:
         args = f"--host 127.0.0.1 --port {imap_port} --no-tls --no-service managesieve dict --demo-user bot"
         program = Path(sys.executable).with_name("pymap")
         imap_server = await asyncio.create_subprocess_exec(
             "nice", program, *args.split(), "--demo-password", "secret", stderr=log
         )
-        await _listens(imap_port)
-        process = started(["run"], place, env, out=log, err=log)
+        await _wait_for_port(imap_port)
+        process = start_program(["run"], directory, env, out=log, err=log)
         try:
-            yield Program(port, process.pid, url, imap_port)
+            yield ServerProcess(port, process.pid, url, imap_port)
         finally:
             for child in (process, imap_server):
                 child.terminate()
@@ -191,7 +193,7 @@ async def running(place: Path) -> AsyncIterator[Program]:
             await runner.cleanup()
 
 
-async def _listens(port: int) -> None:
+async def _wait_for_port(port: int) -> None:
     async with asyncio.timeout(60):
         while True:
             with suppress(OSError):
@@ -200,7 +202,7 @@ async def _listens(port: int) -> None:
             await asyncio.sleep(0.1)
 
 
-async def _answer(request: web.Request) -> web.Response:
+async def _handle_slack_api(request: web.Request) -> web.Response:
     """Return one response that satisfies every Slack API method used here."""
     await request.read()
     user = {"id": "U1", "name": "ana", "profile": {"display_name": "Ana"}}
@@ -220,11 +222,11 @@ async def _answer(request: web.Request) -> web.Response:
 class Voters:
     """Members who take turns to vote in Slack. The coordinator is excluded, being the attacker."""
 
-    def __init__(self, program: Program, session: ClientSession) -> None:
+    def __init__(self, program: ServerProcess, session: ClientSession) -> None:
         self._program, self._session, self._numbers = program, session, count()
         self._url = f"http://127.0.0.1:{program.port}/slack/events"
 
-    async def ready(self) -> None:
+    async def wait_until_ready(self) -> None:
         async with asyncio.timeout(60):
             while True:
                 with suppress(ClientError):
@@ -233,7 +235,7 @@ class Voters:
                             return
                 await asyncio.sleep(0.1)
 
-    async def vote(self) -> Vote:
+    async def vote(self) -> VoteTiming:
         """Cast one vote, and time it until it is acknowledged or Slack's timeout expires."""
         number = next(self._numbers)
         choice = "yes" if number // MEMBERS % 2 else "no"
@@ -245,53 +247,57 @@ class Voters:
                 "user_id": f"U{number % (MEMBERS - 1) + 1}",
                 "user_name": "ana",
                 "channel_id": _CHANNEL,
-                "response_url": self._program.slack,
+                "response_url": self._program.slack_url,
                 "trigger_id": f"{number}",
             }
         ).encode()
-        headers = {"Content-Type": _FORM, "X-Forwarded-For": _SLACK_ADDRESS, **signed(body, secret=_SECRET)}
-        start, cpu_before = time.perf_counter(), self._program.worked
+        headers = {
+            "Content-Type": _FORM,
+            "X-Forwarded-For": _SLACK_ADDRESS,
+            **make_signature_headers(body, secret=_SECRET),
+        }
+        start, cpu_before = time.perf_counter(), self._program.cpu_seconds
         with suppress(ClientError, TimeoutError):
             async with (
-                asyncio.timeout(LOST),
+                asyncio.timeout(SLACK_TIMEOUT_SECONDS),
                 self._session.post(self._url, data=body, headers=headers) as response,
             ):
                 text = await response.text()
                 assert response.status == 200, (response.status, text)
-                return Vote(time.perf_counter() - start, self._program.worked - cpu_before)
-        return Vote(LOST, self._program.worked - cpu_before)
+                return VoteTiming(time.perf_counter() - start, self._program.cpu_seconds - cpu_before)
+        return VoteTiming(SLACK_TIMEOUT_SECONDS, self._program.cpu_seconds - cpu_before)
 
-    async def calm(self) -> None:
+    async def wait_until_idle(self) -> None:
         """Wait until the server has worked off the last attack."""
         async with asyncio.timeout(300):
-            while (await self.vote()).worked > ALLOWED:
+            while (await self.vote()).cpu_seconds > MAX_VOTE_SECONDS:
                 pass
 
-    async def vote_for(self, seconds: float) -> list[Vote]:
+    async def vote_for(self, seconds: float) -> list[VoteTiming]:
         """Vote at a fixed rate for the given time, without waiting for earlier votes to finish."""
         votes, start = [], time.perf_counter()
-        for number in range(int(seconds * RATE)):
-            await asyncio.sleep(max(start + number / RATE - time.perf_counter(), 0))
+        for number in range(int(seconds * VOTES_PER_SECOND)):
+            await asyncio.sleep(max(start + number / VOTES_PER_SECOND - time.perf_counter(), 0))
             votes.append(asyncio.create_task(self.vote()))
         return await asyncio.gather(*votes)
 
 
-async def measured(place: Path, names: list[str]) -> AsyncIterator[tuple[str, Votes]]:
+async def measure_attacks(directory: Path, names: list[str]) -> AsyncIterator[tuple[str, AttackResult]]:
     """Yield the vote timings without an attack, then during each named attack."""
     session = LinkSigner(_KEY, "", SystemClock()).sign(LinkPurpose.SESSION, LinkClaims(_MEMBER.user))
-    async with running(place) as program, ClientSession() as http:
+    async with run_server(directory) as program, ClientSession() as http:
         voters = Voters(program, http)
-        await voters.ready()
-        await voters.vote_for(MEMBERS / RATE)  # Warm-up: every member votes once.
-        yield "nobody", Votes(await voters.vote_for(SECONDS), {})
+        await voters.wait_until_ready()
+        await voters.vote_for(MEMBERS / VOTES_PER_SECOND)  # Warm-up: every member votes once.
+        yield "nobody", AttackResult(await voters.vote_for(SECONDS), {})
         for name in names:
             args = (
                 str(SECONDS + 1),
                 str(program.port),
                 session,
                 _SECRET,
-                program.slack,
-                str(program.mailbox),
+                program.slack_url,
+                str(program.imap_port),
             )
             attacker = await asyncio.create_subprocess_exec(
                 "nice",
@@ -306,23 +312,23 @@ async def measured(place: Path, names: list[str]) -> AsyncIterator[tuple[str, Vo
             assert await attacker.stdout.readline() == b"ready\n"
             await asyncio.sleep(0.5)
             votes = await voters.vote_for(SECONDS)
-            yield name, Votes(votes, json.loads(await attacker.stdout.readline()))
+            yield name, AttackResult(votes, json.loads(await attacker.stdout.readline()))
             await attacker.wait()
-            await voters.calm()
-            await asyncio.to_thread(_empty, program.mailbox)
+            await voters.wait_until_idle()
+            await asyncio.to_thread(_empty_mailbox, program.imap_port)
 
 
-def _empty(port: int) -> None:
+def _empty_mailbox(port: int) -> None:
     """Delete all emails, so that one attack does not affect the next."""
-    with opened(f"imap://bot:secret@127.0.0.1:{port}") as mailbox:
+    with open_mailbox(f"imap://bot:secret@127.0.0.1:{port}") as mailbox:
         mailbox.delete(mailbox.uids())
 
 
 async def _main(names: list[str]) -> None:
-    with folder() as directory:
-        await prepared(directory)
+    with temporary_folder() as directory:
+        await prepare_database(directory)
         print("ms for a vote:     median  slowest  ...and of the processor", flush=True)
-        async for name, votes in measured(directory, names):
+        async for name, votes in measure_attacks(directory, names):
             print(f"{name:16} {votes}", flush=True)
 
 

@@ -11,53 +11,55 @@ from collections.abc import Iterator
 from itertools import count, islice
 from pathlib import Path
 
-from tests.bench.group_builder import Hall, folder, voter
-from tests.bench.measure import ROUNDS, Measure, Pace, rates
+from tests.bench.group_builder import BenchGroup, format_voter_name, temporary_folder
+from tests.bench.measure import ROUNDS, Measurement, Throughput, compare_throughput
 
 VOTERS = 500
 BALLOTS = 2000
 IN_FLIGHT = (1, 32, 128)
 
 
-def run() -> Iterator[Measure]:
-    with folder() as directory:
-        yield from asyncio.run(_rounds(directory))
+def run() -> Iterator[Measurement]:
+    with temporary_folder() as directory:
+        yield from asyncio.run(_measure(directory))
 
 
-async def _rounds(place: Path) -> list[Measure]:
-    group = Hall(place, VOTERS)
-    await group.fill()
-    raw_writer = _Floor(place / "floor.db")
-    actual, baseline = ({count: Pace() for count in IN_FLIGHT} for _ in range(2))
+async def _measure(directory: Path) -> list[Measurement]:
+    group = BenchGroup(directory, VOTERS)
+    await group.populate()
+    raw_writer = _RawBallotWriter(directory / "floor.db")
+    actual, baseline = ({count: Throughput() for count in IN_FLIGHT} for _ in range(2))
     numbers = count()
     # Machine speed varies, so the baseline and the engine alternate in each round.
     for _ in range(ROUNDS):
         for clients in IN_FLIGHT:
-            with baseline[clients].of(BALLOTS):
+            with baseline[clients].measure(BALLOTS):
                 raw_writer.write(BALLOTS)
-            with actual[clients].of(BALLOTS):
-                await _cast(group, islice(numbers, BALLOTS), clients)
+            with actual[clients].measure(BALLOTS):
+                await _cast_ballots(group, islice(numbers, BALLOTS), clients)
     await group.app.close()
     raw_writer.close()
     return [
         measure
         for clients in IN_FLIGHT
-        for measure in rates(f"ballots.inflight{clients}", "ballots/s", actual[clients], baseline[clients])
+        for measure in compare_throughput(
+            f"ballots.inflight{clients}", "ballots/s", actual[clients], baseline[clients]
+        )
     ]
 
 
-async def _cast(hall: Hall, numbers: Iterator[int], in_flight: int) -> None:
+async def _cast_ballots(group: BenchGroup, numbers: Iterator[int], in_flight: int) -> None:
     """Cast ballots concurrently. Each changes the voter's previous choice, since a repeat writes nothing."""
 
     async def client() -> None:
         for number in numbers:
             choice = ("yes", "no")[number // VOTERS % 2]
-            await hall.says(voter(number % VOTERS), f"/poll vote P-1 {choice}")
+            await group.run_command(format_voter_name(number % VOTERS), f"/poll vote P-1 {choice}")
 
     await asyncio.gather(*(client() for _ in range(in_flight)))
 
 
-class _Floor:
+class _RawBallotWriter:
     """The baseline: minimal inserts of a ballot, an audit entry, a request and an outbox row."""
 
     def __init__(self, path: Path) -> None:

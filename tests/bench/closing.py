@@ -10,78 +10,78 @@ from statistics import median
 
 from bot.models.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
-from tests.bench.group_builder import CREATOR, Hall, folder, voter
-from tests.bench.measure import Measure, Times, seconds
+from tests.bench.group_builder import CREATOR, BenchGroup, format_voter_name, temporary_folder
+from tests.bench.measure import Measurement, Timings, compare_timings
 
 SIZES = (100, 10_000, 100_000)
 SHOWS = 5
 PEOPLE, PARTS = 1_000, 100
 
 
-def run() -> Iterator[Measure]:
+def run() -> Iterator[Measurement]:
     for size in SIZES:
-        yield from asyncio.run(_size(size))
-    yield from asyncio.run(_parts())
+        yield from asyncio.run(_measure_poll(size))
+    yield from asyncio.run(_measure_multipart_poll())
 
 
-async def _size(size: int) -> list[Measure]:
-    with folder() as directory:
-        group = Hall(directory, size)
-        await group.fill()
-        await group.cast_all()
-        baseline = _bare_count(group)
-        shows, closing = Times(), Times()
+async def _measure_poll(size: int) -> list[Measurement]:
+    with temporary_folder() as directory:
+        group = BenchGroup(directory, size)
+        await group.populate()
+        await group.cast_all_ballots()
+        baseline = _time_sql_count(group)
+        shows, closing = Timings(), Timings()
         for _ in range(SHOWS):
-            with shows.round():
-                await group.says(CREATOR, "/poll show P-1")
-        before = _peak_mib()
-        with closing.round():
+            with shows.measure():
+                await group.run_command(CREATOR, "/poll show P-1")
+        before = _get_peak_memory_mib()
+        with closing.measure():
             await group.close_polls()
-        growth_mib = _peak_mib() - before
-        closed = await group.says(CREATOR, "/poll show P-1")
+        growth_mib = _get_peak_memory_mib() - before
+        closed = await group.run_command(CREATOR, "/poll show P-1")
         assert isinstance(closed, Reply)
         yes = (size + 2) // 3
-        assert str(yes) in render_plain_reply(closed, closed.reader).replace(",", ""), (
+        assert str(yes) in render_plain_reply(closed, closed.locale).replace(",", ""), (
             "the poll has not been counted"
         )
         await group.app.close()
     return [
-        seconds(f"show.{size}_s", shows, baseline),
-        seconds(f"close.{size}_s", closing, baseline),
-        Measure(f"close.{size}_mib", growth_mib, "MiB"),
+        compare_timings(f"show.{size}_s", shows, baseline),
+        compare_timings(f"close.{size}_s", closing, baseline),
+        Measurement(f"close.{size}_mib", growth_mib, "MiB"),
     ]
 
 
-async def _parts() -> list[Measure]:
+async def _measure_multipart_poll() -> list[Measurement]:
     """Measure a poll with 100 items, on all of which 1,000 members vote."""
-    with folder() as directory:
-        group = Hall(directory, PEOPLE)
+    with temporary_folder() as directory:
+        group = BenchGroup(directory, PEOPLE)
         start = time.perf_counter()
-        await group.fill(PARTS)
+        await group.populate(PARTS)
         opening = time.perf_counter() - start
         votes = []
         for number in range(PEOPLE):
             start = time.perf_counter()
             mixed = f"no 1 to {PARTS // 2}, yes {PARTS // 2 + 1} to {PARTS}"
-            await group.says(voter(number), f"/vote P-1 {'yes' if number % 3 else mixed}")
+            await group.run_command(format_voter_name(number), f"/vote P-1 {'yes' if number % 3 else mixed}")
             votes.append(time.perf_counter() - start)
-        closing = Times()
-        with closing.round():
+        closing = Timings()
+        with closing.measure():
             await group.close_polls()
-        closed = await group.says(CREATOR, "/poll show P-1")
+        closed = await group.run_command(CREATOR, "/poll show P-1")
         assert isinstance(closed, Reply)
-        assert "Passed." in render_plain_reply(closed, closed.reader), "the parts have not been counted"
+        assert "Passed." in render_plain_reply(closed, closed.locale), "the parts have not been counted"
         await group.app.close()
     return [
-        Measure("parts.open_s", opening, "s"),
-        Measure("parts.vote_ms", 1000 * median(votes), "ms"),
-        seconds("parts.close_s", closing, 2.0),
+        Measurement("parts.open_s", opening, "s"),
+        Measurement("parts.vote_ms", 1000 * median(votes), "ms"),
+        compare_timings("parts.close_s", closing, 2.0),
     ]
 
 
-def _bare_count(hall: Hall) -> Times:
-    timings = Times()
-    with sqlite3.connect(hall.path) as connection, timings.round():
+def _time_sql_count(group: BenchGroup) -> Timings:
+    timings = Timings()
+    with sqlite3.connect(group.path) as connection, timings.measure():
         connection.execute(
             "SELECT roll.stakeholder, ballot.choice, count(*)"
             " FROM ballot JOIN roll_entry AS roll USING (poll_id, membership_id)"
@@ -91,7 +91,7 @@ def _bare_count(hall: Hall) -> Times:
     return timings
 
 
-def _peak_mib() -> float:
+def _get_peak_memory_mib() -> float:
     """Return the process's peak memory, which grows if closing a poll loads all its ballots."""
     import resource
 

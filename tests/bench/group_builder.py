@@ -10,56 +10,60 @@ from tempfile import TemporaryDirectory
 
 import sqlalchemy as sa
 
-from adapters.console.simulation import MAIN, account, where
-from bot.app.bootstrap import App, build
-from bot.jobs.runner import run_timer
+from adapters.console.simulation import MAIN_CHANNEL, make_console_account, make_console_channel
+from bot.app.bootstrap import App, build_app
+from bot.jobs.runner import run_scheduled_job
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, Response
 from bot.ports import Priority
 from bot.system import VirtualClock
-from storage.db.base import table
-from storage.groups.tables import AccountRow, MembershipRow, PersonRow, StakeholderRow
+from storage.db.base import get_table
+from storage.groups.tables import Account, MembershipRow, PersonRow, StakeholderRow
 from storage.polls import polls
-from storage.polls.ballots import BallotRow
+from storage.polls.ballots import Ballot
 from storage.session import UnitOfWork
 from tests.support.harness import START
 
 CREATOR = "ana"
-_USUAL = {name: field.default for name, field in MembershipRow.model_fields.items() if name != "id"}
+_MEMBERSHIP_DEFAULTS = {
+    name: field.default for name, field in MembershipRow.model_fields.items() if name != "id"
+}
 
 
-class Hall:
+class BenchGroup:
     """An app with one group, one poll (P-1), and `size` members besides the coordinator."""
 
     def __init__(self, folder: Path, size: int) -> None:
         self.path = folder / "convenor.db"
         self.clock = VirtualClock(START)
-        self.app: App = build(f"sqlite:///{self.path}", {}, clock=self.clock)
+        self.app: App = build_app(f"sqlite:///{self.path}", {}, clock=self.clock)
         self.size = size
-        self._count = 0
+        self._request_count = 0
 
-    async def found(self) -> None:
+    async def create(self) -> None:
         """Create the group with only its coordinator."""
-        await self.says(CREATOR, '/group create "Bench"')
-        await self.says(CREATOR, "/member join government")
+        await self.run_command(CREATOR, '/group create "Bench"')
+        await self.run_command(CREATOR, "/member join government")
 
-    async def fill(self, parts: int = 0) -> None:
+    async def populate(self, item_count: int = 0) -> None:
         """Add all members and open a poll, which is multipart if `item_count` is not zero."""
-        if not self._count:
-            await self.found()
-        await self.app.store.write(self._seats, long=True)
-        items_option = f' parts:"{"|".join(f"Chapter {n}" for n in range(1, parts + 1))}"' if parts else ""
-        await self.says(CREATOR, f'/poll open "Adopt the draft?" closes:"in 7 days"{items_option}')
+        if not self._request_count:
+            await self.create()
+        await self.app.store.write(self._insert_members, long=True)
+        items_option = (
+            f' parts:"{"|".join(f"Chapter {n}" for n in range(1, item_count + 1))}"' if item_count else ""
+        )
+        await self.run_command(CREATOR, f'/poll open "Adopt the draft?" closes:"in 7 days"{items_option}')
 
-    def _seats(self, tx: UnitOfWork) -> None:
-        stakeholders = [row[0] for row in list(tx.exec(sa.select(table(StakeholderRow).c.id)))]
+    def _insert_members(self, tx: UnitOfWork) -> None:
+        stakeholders = [row[0] for row in list(tx.exec(sa.select(get_table(StakeholderRow).c.id)))]
         memberships = []
         for number in range(self.size):
-            name = voter(number)
-            person = tx.save(PersonRow(name=name, language="", zone="", created_at=START)).id
-            tx.add(AccountRow(ref=str(account(name)), person_id=person))
+            name = format_voter_name(number)
+            person = tx.save(PersonRow(name=name, language="", timezone="", created_at=START)).id
+            tx.add(Account(ref=str(make_console_account(name)), person_id=person))
             memberships.append(
                 {
-                    **_USUAL,
+                    **_MEMBERSHIP_DEFAULTS,
                     "group_id": 1,
                     "person_id": person,
                     "number": number + 2,
@@ -73,7 +77,7 @@ class Hall:
         if memberships:
             tx.exec(sa.insert(MembershipRow), params=memberships)
 
-    async def cast_all(self) -> None:
+    async def cast_all_ballots(self) -> None:
         """Insert a ballot for every member directly into the database."""
 
         def insert(tx: UnitOfWork) -> None:
@@ -81,16 +85,16 @@ class Hall:
 
         await self.app.store.write(insert, long=True)
 
-    async def says(self, name: str, line: str) -> Response:
+    async def run_command(self, name: str, line: str) -> Response:
         """Run a command through the whole engine, and assert that it is accepted."""
-        self._count += 1
+        self._request_count += 1
         request = Request(
-            id=f"bench {self._count}",
-            actor=account(name),
-            channel=where(name, MAIN),
+            id=f"bench {self._request_count}",
+            actor=make_console_account(name),
+            channel=make_console_channel(name, MAIN_CHANNEL),
             source=RequestSource.LINE,
             line=line,
-            known=PlatformInfo(name=name),
+            platform_info=PlatformInfo(name=name),
         )
         reply = await self.app.engine.handle(request)
         assert isinstance(reply, Reply), reply
@@ -99,11 +103,11 @@ class Hall:
 
     async def close_polls(self, after: timedelta = timedelta(days=7)) -> None:
         """Advance the clock and close the polls that are due, leaving other jobs pending."""
-        self.clock.move(after)
-        async for _ in self.timers("poll expire"):
+        self.clock.advance(after)
+        async for _ in self.run_jobs("poll expire"):
             pass
 
-    async def timers(self, *kinds: str) -> AsyncIterator[None]:
+    async def run_jobs(self, *kinds: str) -> AsyncIterator[None]:
         """Run due jobs of these kinds and the jobs that they schedule, yielding after each.
 
         A large poll is counted in several jobs.
@@ -111,19 +115,19 @@ class Hall:
         while due := [
             job
             for priority in Priority
-            for job in await self.app.jobs.claim_timers(self.clock.now(), {priority: 100_000})
+            for job in await self.app.jobs.claim_jobs(self.clock.now(), {priority: 100_000})
             if job.kind in kinds
         ]:
             for job in due:
-                await run_timer(self.app.engine, job)
+                await run_scheduled_job(self.app.engine, job)
                 yield
 
 
 def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
     """Insert one ballot per member into a poll."""
-    poll = polls.by_id(tx, poll_id)
+    poll = polls.find_by_id(tx, poll_id)
     assert poll is not None
-    digest = poll.digests.of_voter(())
+    digest = poll.digests.get_voter_digest(())
     ballots = [
         {
             "poll_id": poll_id,
@@ -140,14 +144,14 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
         }
         for number in range(size)
     ]
-    tx.exec(sa.insert(BallotRow), params=ballots)
+    tx.exec(sa.insert(Ballot), params=ballots)
 
 
-def voter(number: int) -> str:
+def format_voter_name(number: int) -> str:
     return f"voter{number}"
 
 
 @contextmanager
-def folder() -> Iterator[Path]:
+def temporary_folder() -> Iterator[Path]:
     with TemporaryDirectory(prefix="convenor-bench-") as name:
         yield Path(name)

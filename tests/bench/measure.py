@@ -17,7 +17,7 @@ ROUNDS = 5
 
 
 @frozen
-class Measure:
+class Measurement:
     """One benchmark result.
 
     `floor` is the baseline cost of the same work, or the target, in the same unit. A `ratio` above 1 is
@@ -38,7 +38,7 @@ class Measure:
 
 
 @frozen
-class Tally:
+class FaultCounts:
     """The numbers of votes, jobs and messages that were accepted, lost and repeated during a fault."""
 
     accepted: int
@@ -46,90 +46,94 @@ class Tally:
     repeated: int
     """Duplicates that were not marked as a possible repeat."""
 
-    def __add__(self, other: Tally) -> Tally:
-        return Tally(self.accepted + other.accepted, self.lost + other.lost, self.repeated + other.repeated)
+    def __add__(self, other: FaultCounts) -> FaultCounts:
+        return FaultCounts(
+            self.accepted + other.accepted, self.lost + other.lost, self.repeated + other.repeated
+        )
 
 
-NOTHING = Tally(0, 0, 0)
+ZERO_COUNTS = FaultCounts(0, 0, 0)
 
 
-def rate(name: str, unit: str, ours: list[float], floor: list[float]) -> Measure:
+def compare_rates(name: str, unit: str, actual: list[float], baseline: list[float]) -> Measurement:
     """Compare operations per CPU second. The ratio is the median of the ratios of the rounds."""
-    ratios = [value / base for value, base in zip(ours, floor, strict=True)]
-    return Measure(name, median(ours), unit, median(floor), median(ratios))
+    ratios = [value / base for value, base in zip(actual, baseline, strict=True)]
+    return Measurement(name, median(actual), unit, median(baseline), median(ratios))
 
 
-def at_most(name: str, value: float, unit: str, aim: float) -> Measure:
+def compare_to_limit(name: str, value: float, unit: str, limit: float) -> Measurement:
     """Compare a value with its upper limit. A ratio of 1 or more means that the limit is met."""
-    return Measure(name, value, unit, aim, aim / value)
+    return Measurement(name, value, unit, limit, limit / value)
 
 
-def worked(process: int | None = None) -> float:
+def get_cpu_seconds(pid: int | None = None) -> float:
     """Return the CPU time used by a process, or by this one if `pid` is None.
 
     Other processes can be measured only on Linux, and their finished threads are not included.
     """
-    if process is None:
+    if pid is None:
         return time.process_time()
     nanoseconds = 0
-    for thread in Path(f"/proc/{process}/task").iterdir():
+    for thread in Path(f"/proc/{pid}/task").iterdir():
         with suppress(OSError):  # The thread has just exited.
             nanoseconds += int((thread / "schedstat").read_text(encoding="ascii").split()[0])
     return nanoseconds / 1e9
 
 
-class Times:
+class Timings:
     """The wall-clock and CPU seconds of each round."""
 
-    def __init__(self, process: int | None = None) -> None:
-        self.clock: list[float] = []
-        self.processor: list[float] = []
-        self._process = process
+    def __init__(self, pid: int | None = None) -> None:
+        self.wall: list[float] = []
+        self.cpu: list[float] = []
+        self._pid = pid
 
     @contextmanager
-    def round(self) -> Iterator[None]:
-        wall_start, cpu_start = time.perf_counter(), worked(self._process)
+    def measure(self) -> Iterator[None]:
+        wall_start, cpu_start = time.perf_counter(), get_cpu_seconds(self._pid)
         yield
-        self.clock.append(time.perf_counter() - wall_start)
-        self.processor.append(worked(self._process) - cpu_start)
+        self.wall.append(time.perf_counter() - wall_start)
+        self.cpu.append(get_cpu_seconds(self._pid) - cpu_start)
 
 
-def seconds(name: str, ours: Times, floor: Times | float) -> Measure:
+def compare_timings(name: str, actual: Timings, baseline: Timings | float) -> Measurement:
     """Compare the median duration of the rounds with a baseline, or with a target in seconds."""
-    if isinstance(floor, Times):
-        baseline_wall, baseline_cpu = median(floor.clock), median(floor.processor)
+    if isinstance(baseline, Timings):
+        baseline_wall, baseline_cpu = median(baseline.wall), median(baseline.cpu)
     else:
-        baseline_wall = baseline_cpu = floor
-    return Measure(name, median(ours.clock), "s", baseline_wall, baseline_cpu / median(ours.processor))
+        baseline_wall = baseline_cpu = baseline
+    return Measurement(name, median(actual.wall), "s", baseline_wall, baseline_cpu / median(actual.cpu))
 
 
-class Pace:
+class Throughput:
     """Operations per wall-clock second and per CPU second in each round. Other load affects only the former."""
 
-    def __init__(self, process: int | None = None) -> None:
-        self.clock: list[float] = []
-        self.processor: list[float] = []
-        self._process = process
+    def __init__(self, pid: int | None = None) -> None:
+        self.wall: list[float] = []
+        self.cpu: list[float] = []
+        self._pid = pid
 
     @contextmanager
-    def of(self, things: int) -> Iterator[None]:
+    def measure(self, operations: int) -> Iterator[None]:
         """Measure one round of the given number of operations."""
-        wall_start, cpu_start = time.perf_counter(), worked(self._process)
+        wall_start, cpu_start = time.perf_counter(), get_cpu_seconds(self._pid)
         yield
-        self.clock.append(things / (time.perf_counter() - wall_start))
-        self.processor.append(things / (worked(self._process) - cpu_start))
+        self.wall.append(operations / (time.perf_counter() - wall_start))
+        self.cpu.append(operations / (get_cpu_seconds(self._pid) - cpu_start))
 
 
-def rates(name: str, unit: str, ours: Pace, floor: Pace) -> Iterator[Measure]:
+def compare_throughput(
+    name: str, unit: str, actual: Throughput, baseline: Throughput
+) -> Iterator[Measurement]:
     """Yield the wall-clock rate, then the CPU rate. Both carry the CPU ratio."""
-    cpu_rate = rate(f"{name}.processor", unit, ours.processor, floor.processor)
-    yield Measure(name, median(ours.clock), unit, median(floor.clock), cpu_rate.ratio)
+    cpu_rate = compare_rates(f"{name}.processor", unit, actual.cpu, baseline.cpu)
+    yield Measurement(name, median(actual.wall), unit, median(baseline.wall), cpu_rate.ratio)
     yield cpu_rate
 
 
-def timed(act: Callable[[], object]) -> float:
+def time_call(function: Callable[[], object]) -> float:
     """Return the seconds that a call takes, after collecting earlier garbage."""
     gc.collect()
     start = time.perf_counter()
-    act()
+    function()
     return time.perf_counter() - start

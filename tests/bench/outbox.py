@@ -9,21 +9,21 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
-from adapters.console.gateway import PLATFORM, RecordingGateway
-from adapters.console.simulation import account
+from adapters.console.gateway import CONSOLE_PLATFORM, RecordingGateway
+from adapters.console.simulation import make_console_account
 from bot.addresses import ChannelRef, MessageRef
-from bot.app.bootstrap import build
+from bot.app.bootstrap import build_app
 from bot.jobs.outbox_dispatcher import BATCH_SIZE
 from bot.models.interactions import MessageContent
 from bot.ports import Priority
-from commands.polls.models import CARD, RESULT
+from commands.polls.models import CARD_MESSAGE, RESULT_MESSAGE
 from storage.engine import outbox
 from storage.polls import polls
 from storage.session import UnitOfWork
-from tests.bench.group_builder import CREATOR, Hall, folder, voter
-from tests.bench.measure import Measure, at_most
-from tests.support.growth import counted
-from tests.support.harness import PATIENCE, START
+from tests.bench.group_builder import CREATOR, BenchGroup, format_voter_name, temporary_folder
+from tests.bench.measure import Measurement, compare_to_limit
+from tests.support.growth import count_sqlite_steps
+from tests.support.harness import START, TIMEOUT_SECONDS
 
 FEW, MANY = 100, 100_000
 REQUESTS_PER_SECOND = 50
@@ -40,10 +40,10 @@ class ThrottledGateway(RecordingGateway):
     is_sending_privately: asyncio.Event = field(default_factory=asyncio.Event)
     has_card: asyncio.Event = field(default_factory=asyncio.Event)
 
-    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+    async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         async with self.queue:
             await asyncio.sleep(1 / REQUESTS_PER_SECOND)
-        posted = await RecordingGateway.post(self, channel, view)
+        posted = await RecordingGateway.post(self, channel, content)
         if channel.is_private:
             self.is_sending_privately.set()
         elif self.messages[posted].text.startswith("P-2"):
@@ -51,61 +51,63 @@ class ThrottledGateway(RecordingGateway):
         return posted
 
 
-def run() -> Iterator[Measure]:
-    with folder() as directory:
+def run() -> Iterator[Measurement]:
+    with temporary_folder() as directory:
         elapsed = asyncio.run(_measure_card_wait(directory))
-    yield at_most(f"outbox.{MANY}_card_s", elapsed, "s", MAX_WAIT_SECONDS)
+    yield compare_to_limit(f"outbox.{MANY}_card_s", elapsed, "s", MAX_WAIT_SECONDS)
     steps = []
     for waiting in (FEW, MANY):
-        with folder() as directory:
+        with temporary_folder() as directory:
             steps.append(asyncio.run(count_steps(directory, waiting)))
     few, many = steps
     for name in ("claim", "next_due"):
-        yield at_most(f"outbox.{name}", many[name] / few[name], "times", MAX_GROWTH)
+        yield compare_to_limit(f"outbox.{name}", many[name] / few[name], "times", MAX_GROWTH)
 
 
 def _queue_daily_messages(tx: UnitOfWork, count: int) -> None:
     """Queue private messages at the priority of daily ones. Each is a poll card, which costs as much to render."""
-    poll = polls.by_id(tx, 1)
+    poll = polls.find_by_id(tx, 1)
     assert poll is not None
     for number in range(count):
-        address = str(ChannelRef.private(account(voter(number))))
-        outbox.enqueue_card(tx, CARD, poll.key, address, START, Priority.LOW)
+        address = str(ChannelRef.private(make_console_account(format_voter_name(number))))
+        outbox.enqueue_card(tx, CARD_MESSAGE, poll.key, address, START, Priority.LOW)
 
 
-async def _make_hall(place: Path, gateway: RecordingGateway, waiting: int) -> Hall:
-    group = Hall(place, 3)
+async def _make_group(directory: Path, gateway: RecordingGateway, waiting: int) -> BenchGroup:
+    group = BenchGroup(directory, 3)
     await group.app.close()
-    group.app = build(f"sqlite:///{group.path}", {PLATFORM: gateway}, clock=group.clock)
-    await group.fill()
+    group.app = build_app(f"sqlite:///{group.path}", {CONSOLE_PLATFORM: gateway}, clock=group.clock)
+    await group.populate()
     await group.app.scheduler.run_pending()
     await group.app.store.write(partial(_queue_daily_messages, count=waiting), long=True)
     return group
 
 
-async def _measure_card_wait(place: Path) -> float:
+async def _measure_card_wait(directory: Path) -> float:
     """Return the seconds from the command to the posted card, with the jobs running under APScheduler."""
     gateway = ThrottledGateway()
-    group = await _make_hall(place, gateway, MANY)
+    group = await _make_group(directory, gateway, MANY)
     await group.app.serve()
-    await asyncio.wait_for(gateway.is_sending_privately.wait(), PATIENCE)
+    await asyncio.wait_for(gateway.is_sending_privately.wait(), TIMEOUT_SECONDS)
     started = time.perf_counter()
-    await group.says(CREATOR, '/poll open "Is it urgent?" closes:"in 7 days"')
-    await asyncio.wait_for(gateway.has_card.wait(), PATIENCE)
+    await group.run_command(CREATOR, '/poll open "Is it urgent?" closes:"in 7 days"')
+    await asyncio.wait_for(gateway.has_card.wait(), TIMEOUT_SECONDS)
     seconds = time.perf_counter() - started
     await group.app.close()
     return seconds
 
 
-async def count_steps(place: Path, waiting: int) -> dict[str, int]:
+async def count_steps(directory: Path, waiting: int) -> dict[str, int]:
     """Return the SQLite steps of the queue's operations while the given number of messages is waiting."""
-    with counted() as count:
-        group = await _make_hall(place, RecordingGateway(), waiting)
+    with count_sqlite_steps() as count:
+        group = await _make_group(directory, RecordingGateway(), waiting)
         app, limits = group.app, dict.fromkeys(Priority, BATCH_SIZE)
         operations: dict[str, Callable[[], Awaitable[object]]] = {
-            "claim": partial(app.jobs.claim_messages, START, limits, PLATFORM),
+            "claim": partial(app.jobs.claim_messages, START, limits, CONSOLE_PLATFORM),
             "next_due": app.scheduler.find_next_due,
-            "share_message": partial(app.store.write, partial(outbox.hold_back, kind=RESULT, subject="none")),
+            "share_message": partial(
+                app.store.write, partial(outbox.lock_untried_messages, kind=RESULT_MESSAGE, subject="none")
+            ),
             "recover": app.scheduler.recover_leases,
         }
         steps = {}

@@ -12,12 +12,12 @@ import pytest
 
 from tests.bench import __main__ as bench
 from tests.bench import abuse, faults, vote
-from tests.bench.measure import Measure
+from tests.bench.measure import Measurement
 from tests.support.program import ROOT
 
 pytestmark = [pytest.mark.slow, pytest.mark.threads]
 
-SMALL: dict[str, dict[str, object]] = {
+SMALL_SIZES: dict[str, dict[str, object]] = {
     "tests.bench.dispatch": {"ROUNDS": 1, "CALLS": 5},
     "tests.bench.languages": {"ROUNDS": 1, "CALLS": 5},
     "tests.bench.ballots": {"ROUNDS": 1, "VOTERS": 5, "BALLOTS": 10},
@@ -39,8 +39,8 @@ SMALL: dict[str, dict[str, object]] = {
     "tests.bench.abuse": {"MEMBERS": 3, "POLLS": 2, "ACTIONS": 2, "MAILS": 2, "SECONDS": 0.1},
     "tests.bench.faults": {"LEAPS": 2},
 }
-OF_PROCESSES = {"starting", "slack", "discord"}
-on_linux = pytest.mark.skipif(
+SUBPROCESS_BENCHES = {"starting", "slack", "discord"}
+linux_only = pytest.mark.skipif(
     not Path("/proc/self/schedstat").exists(), reason="Only Linux tells how long another process has worked."
 )
 
@@ -48,61 +48,61 @@ on_linux = pytest.mark.skipif(
 @pytest.fixture(autouse=True)
 def small_sizes(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.chdir(tmp_path)
-    for module, sizes in SMALL.items():
+    for module, sizes in SMALL_SIZES.items():
         for name, size in sizes.items():
             monkeypatch.setattr(import_module(module), name, size)
 
 
-def written() -> list[str]:
+def read_result_names() -> list[str]:
     """Return the names of the measurements in bench.json."""
     return [result["name"] for result in json.loads(Path("bench.json").read_text(encoding="utf-8"))]
 
 
-def without_sizes(name: str) -> str:
+def mask_sizes(name: str) -> str:
     return re.sub(r"(?<=\.)\d+", "N", name)
 
 
 @pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=[on_linux] * (name in OF_PROCESSES)) for name in bench.BENCHES]
+    "name", [pytest.param(name, marks=[linux_only] * (name in SUBPROCESS_BENCHES)) for name in bench.BENCHES]
 )
-def test_a_bench_gives_what_the_page_about_speed_names(name: str) -> None:
+def test_bench_reports_every_measurement_in_speed_doc(name: str) -> None:
     assert bench.main([name]) == 0
-    names = {without_sizes(key) for key in written()}
+    names = {mask_sizes(key) for key in read_result_names()}
     subjects = {key.partition(".")[0] for key in names}
     rows = re.findall(
         r"^\| (`.*?) \|", (ROOT / "docs" / "speed.md").read_text(encoding="utf-8"), re.MULTILINE
     )
-    documented = {without_sizes(key) for key in re.findall(r"`([\w.]+)`", " ".join(rows))}
+    documented = {mask_sizes(key) for key in re.findall(r"`([\w.]+)`", " ".join(rows))}
     assert {key for key in documented if key.partition(".")[0] in subjects} <= names
 
 
-def test_a_bench_that_fails_loses_nothing_that_was_measured(
+def test_failing_bench_keeps_earlier_results(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    def failing_bench() -> Iterator[Measure]:
-        yield Measure("first", 1.0, "s")
-        assert written() == ["first"], "it is written at once"
+    def failing_bench() -> Iterator[Measurement]:
+        yield Measurement("first", 1.0, "s")
+        assert read_result_names() == ["first"], "it is written at once"
         raise OSError
 
     monkeypatch.setitem(bench.BENCHES, "breaks", failing_bench)
     assert bench.main(["breaks", "dispatch"]) == 1
-    assert written() == ["first", "dispatch.prepare", "dispatch.prepare.processor"]
+    assert read_result_names() == ["first", "dispatch.prepare", "dispatch.prepare.processor"]
     assert "OSError\nFailed: breaks." in capsys.readouterr().err
     assert bench.main(["dispach"]) == 2
 
 
-def test_the_steps_of_a_vote(capsys: pytest.CaptureFixture[str]) -> None:
+def test_vote_bench_prints_a_row_per_step(capsys: pytest.CaptureFixture[str]) -> None:
     vote.main()
     assert capsys.readouterr().out.count("\n") == len(vote.STEPS) + 4
 
 
-@on_linux
-def test_votes_during_an_attack(capsys: pytest.CaptureFixture[str]) -> None:
+@linux_only
+def test_abuse_bench_reports_votes_during_an_attack(capsys: pytest.CaptureFixture[str]) -> None:
     abuse.main(["silent"])
     assert re.search(r"^silent +\d+", capsys.readouterr().out, re.MULTILINE)
 
 
-def test_the_table_of_faults(capsys: pytest.CaptureFixture[str]) -> None:
+def test_faults_bench_prints_its_table(capsys: pytest.CaptureFixture[str]) -> None:
     """Each fault has its own test in tests/bench/test_faults.py."""
     assert faults.main(["clock"]) == 0
     assert "| the clock leaps, ahead or back |" in capsys.readouterr().out

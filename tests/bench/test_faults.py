@@ -12,8 +12,8 @@ from bot.models.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
 from bot.system import VirtualClock
 from tests.bench import faults, outages, restores
-from tests.bench.measure import Tally
-from tests.storage.crash import request
+from tests.bench.measure import FaultCounts
+from tests.storage.crash import make_request
 from tests.support import sample_feature
 from tests.support.harness import START
 from tests.support.inline_store import SameThreadStore
@@ -28,49 +28,51 @@ def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.usefixtures("without_threads")
-@pytest.mark.parametrize("mode", outages.Way)
-async def test_platforms_are_away_for_two_hours(mode: outages.Way, story_url: str) -> None:
-    proven(await outages.away(story_url, timedelta(hours=2), mode), least=30)
+@pytest.mark.parametrize("mode", outages.OutageMode)
+async def test_two_hour_platform_outage_loses_nothing(mode: outages.OutageMode, story_url: str) -> None:
+    assert_no_loss(await outages.simulate_outage(story_url, timedelta(hours=2), mode), min_accepted=30)
 
 
-async def test_postgresql_is_cut_off_inside_commit(postgres_url: str) -> None:
-    proven(await faults.commits(postgres_url, 5), least=5)
+async def test_connection_cut_during_postgresql_commit_loses_nothing(postgres_url: str) -> None:
+    assert_no_loss(await faults.simulate_cut_commits(postgres_url, 5), min_accepted=5)
 
 
 @pytest.mark.usefixtures("without_threads")
-async def test_a_backup_from_a_random_moment_is_restored(tmp_path: Path) -> None:
-    proven(await restores.results_hold(tmp_path, 3, restores.draws("short")), least=3)
+async def test_restoring_a_backup_changes_no_result_silently(tmp_path: Path) -> None:
+    assert_no_loss(
+        await restores.simulate_restores(tmp_path, 3, restores.make_seeded_rng("short")), min_accepted=3
+    )
 
 
 @pytest.mark.logs_errors("store_unavailable")
-async def test_the_disk_is_full(tmp_path: Path) -> None:
-    proven(await faults.disk(tmp_path, 3), least=3)
+async def test_full_disk_loses_nothing(tmp_path: Path) -> None:
+    assert_no_loss(await faults.simulate_full_disk(tmp_path, 3), min_accepted=3)
 
 
 @pytest.mark.logs_errors("store_unavailable")
-async def test_people_read_why_nothing_is_saved(tmp_path: Path) -> None:
-    app = sample_feature.build(f"sqlite:///{tmp_path / 'tea.db'}", {}, VirtualClock(START))
-    await app.engine.handle(request("/tea house Ceylon", "house"))
-    with faults.full(tmp_path):
+async def test_full_disk_error_is_explained_and_recoverable(tmp_path: Path) -> None:
+    app = sample_feature.make_tea_room(f"sqlite:///{tmp_path / 'tea.db'}", {}, VirtualClock(START))
+    await app.engine.handle(make_request("/tea house Ceylon", "house"))
+    with faults.limit_file_size(tmp_path):
         number, last_reply = 0, Reply(())
         while last_reply.accepted:
-            reply = await app.engine.handle(request("/tea cup", f"full {number}"))
+            reply = await app.engine.handle(make_request("/tea cup", f"full {number}"))
             assert isinstance(reply, Reply)
             number, last_reply = number + 1, reply
-    text = render_plain_reply(last_reply, last_reply.reader)
+    text = render_plain_reply(last_reply, last_reply.locale)
     assert text.startswith("I could not save this, because the disk"), text
     assert "What was saved before is safe." in text
-    reply = await app.engine.handle(request("/tea cup", "room"))
+    reply = await app.engine.handle(make_request("/tea cup", "room"))
     assert isinstance(reply, Reply)
     assert reply.accepted
     await app.close()
 
 
 @pytest.mark.logs_errors("clock_leapt")
-async def test_the_clock_leaps(database_url: str) -> None:
-    proven(await faults.clock(database_url, 8), least=8)
+async def test_clock_jumps_neither_skip_nor_repeat_jobs(database_url: str) -> None:
+    assert_no_loss(await faults.simulate_clock_jumps(database_url, 8), min_accepted=8)
 
 
-def proven(tally: Tally, least: int) -> None:
-    assert tally.accepted >= least, "it hardly worked"
-    assert (tally.lost, tally.repeated) == (0, 0)
+def assert_no_loss(counts: FaultCounts, min_accepted: int) -> None:
+    assert counts.accepted >= min_accepted, "it hardly worked"
+    assert (counts.lost, counts.repeated) == (0, 0)

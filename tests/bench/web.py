@@ -10,50 +10,55 @@ from tempfile import TemporaryDirectory
 
 from aiohttp import ClientSession, web
 
-from adapters.web.http.server import Server
-from adapters.web.routes.public import Pages
-from tests.bench.measure import ROUNDS, Measure, rate
+from adapters.web.http.server import HttpServer
+from adapters.web.routes.public import PublicPages
+from tests.bench.measure import ROUNDS, Measurement, compare_rates
 from tests.support.harness import World
-from tests.support.program import free_port
-from tests.support.scenarios.public_group import tell
+from tests.support.program import get_free_port
+from tests.support.scenarios.public_group import populate_public_group
 
 PAGE = "/harmattan/D-1"
 READS, READERS = 200, 32
 Rates = dict[str, list[float]]
 
 
-def run() -> Iterator[Measure]:
-    results = asyncio.run(_measured())
-    yield rate("web.page_kept", "pages/s", results["kept"], results["empty"])
-    yield rate("web.page_asked", "pages/s", results["asked"], results["empty"])
-    yield rate("web.pages_32", "pages/s", results["kept, 32"], results["empty, 32"])
+def run() -> Iterator[Measurement]:
+    results = asyncio.run(_measure())
+    yield compare_rates("web.page_kept", "pages/s", results["kept"], results["empty"])
+    yield compare_rates("web.page_asked", "pages/s", results["asked"], results["empty"])
+    yield compare_rates("web.pages_32", "pages/s", results["kept, 32"], results["empty, 32"])
 
 
-async def _measured() -> Rates:
+async def _measure() -> Rates:
     rates: Rates = {}
     with TemporaryDirectory() as folder:
         world = World(f"sqlite:///{Path(folder) / 'convenor.db'}")
-        await world.stage.open()
-        await tell(world)
-        server = Server("127.0.0.1", free_port())
-        cached, uncached = Pages(world.app.engine, ""), Pages(world.app.engine, "", kept=0)
+        await world.simulation.open()
+        await populate_public_group(world)
+        server = HttpServer("127.0.0.1", get_free_port())
+        cached, uncached = (
+            PublicPages(world.app.engine, ""),
+            PublicPages(world.app.engine, "", cache_seconds=0),
+        )
         await server.start()
-        server.serve("GET", "/*", cached.answer)
-        server.serve("GET", "/harmattan/P-2", uncached.answer)
-        baseline, port = await _empty(await _read(server.port, [PAGE, "/harmattan/P-2"]))
+        server.add_route("GET", "/*", cached.handle_request)
+        server.add_route("GET", "/harmattan/P-2", uncached.handle_request)
+        baseline, port = await _start_baseline_server(
+            await _fetch_pages(server.port, [PAGE, "/harmattan/P-2"])
+        )
         for _ in range(ROUNDS):
-            rates.setdefault("empty", []).append(await _rate(port, [PAGE] * READS))
-            rates.setdefault("kept", []).append(await _rate(server.port, [PAGE] * READS))
-            rates.setdefault("asked", []).append(await _rate(server.port, ["/harmattan/P-2"] * READS))
-            rates.setdefault("empty, 32", []).append(await _rate(port, [PAGE] * READS, READERS))
-            rates.setdefault("kept, 32", []).append(await _rate(server.port, [PAGE] * READS, READERS))
+            rates.setdefault("empty", []).append(await _measure_rate(port, [PAGE] * READS))
+            rates.setdefault("kept", []).append(await _measure_rate(server.port, [PAGE] * READS))
+            rates.setdefault("asked", []).append(await _measure_rate(server.port, ["/harmattan/P-2"] * READS))
+            rates.setdefault("empty, 32", []).append(await _measure_rate(port, [PAGE] * READS, READERS))
+            rates.setdefault("kept, 32", []).append(await _measure_rate(server.port, [PAGE] * READS, READERS))
         await baseline.cleanup()
         await server.stop()
-        await world.stage.close()
+        await world.simulation.close()
     return rates
 
 
-async def _empty(length: int) -> tuple[web.AppRunner, int]:
+async def _start_baseline_server(length: int) -> tuple[web.AppRunner, int]:
     """Start a server that only sends `length` bytes, and return its runner and port."""
     body = b"x" * length
 
@@ -68,14 +73,14 @@ async def _empty(length: int) -> tuple[web.AppRunner, int]:
     return runner, runner.addresses[0][1]
 
 
-async def _rate(port: int, paths: list[str], readers: int = 1) -> float:
+async def _measure_rate(port: int, paths: list[str], clients: int = 1) -> float:
     """Return the pages served per CPU second when each client fetches all the paths."""
     start = time.process_time()
-    await asyncio.gather(*(_read(port, paths) for _ in range(readers)))
-    return readers * len(paths) / (time.process_time() - start)
+    await asyncio.gather(*(_fetch_pages(port, paths) for _ in range(clients)))
+    return clients * len(paths) / (time.process_time() - start)
 
 
-async def _read(port: int, paths: list[str]) -> int:
+async def _fetch_pages(port: int, paths: list[str]) -> int:
     """Fetch the paths in order on one connection, and return the length of the last body."""
     length = 0
     async with ClientSession(f"http://127.0.0.1:{port}", headers={"Accept-Encoding": "identity"}) as session:

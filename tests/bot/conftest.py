@@ -9,16 +9,16 @@ import pytest
 from bot.system import VirtualClock
 from storage.groups import groups
 from tests.support import sample_feature
-from tests.support.flaky_gateway import Faulty
+from tests.support.flaky_gateway import FlakyGateway
 from tests.support.harness import START
-from tests.support.outbox_harness import Post
+from tests.support.outbox_harness import OutboxHarness
 
 
 @pytest.fixture
-async def post(story_url: str) -> AsyncIterator[Post]:
-    clock, gateway = VirtualClock(START), Faulty()
-    room = sample_feature.build(story_url, {"console": gateway}, clock)
-    post = Post(story_url, gateway, clock, room)
-    await post.room.store.write(lambda tx: groups.create(tx, "key", "Ceylon", "UTC", "en", START))
+async def post(story_url: str) -> AsyncIterator[OutboxHarness]:
+    clock, gateway = VirtualClock(START), FlakyGateway()
+    room = sample_feature.make_tea_room(story_url, {"console": gateway}, clock)
+    post = OutboxHarness(story_url, gateway, clock, room)
+    await post.app.store.write(lambda tx: groups.create_group(tx, "key", "Ceylon", "UTC", "en", START))
     yield post
-    await post.room.close()
+    await post.app.close()

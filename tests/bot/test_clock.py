@@ -4,47 +4,47 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from tests.support.fake_system_time import NOON, Machine
+from tests.support.fake_system_time import NOON, FakeSystemTime
 
 MONTH = timedelta(days=31)
 
 
-def test_a_clock_that_leaps_is_not_believed_until_it_is_right_again() -> None:
-    machine = Machine()
+def test_clock_jump_is_ignored_until_it_is_reverted() -> None:
+    machine = FakeSystemTime()
     for jump in (MONTH, -MONTH):
-        machine.passes(timedelta(hours=1))
+        machine.advance(timedelta(hours=1))
         before = machine.clock.now()
-        machine.sets(jump)
-        machine.passes(timedelta(minutes=5))
+        machine.shift_wall_clock(jump)
+        machine.advance(timedelta(minutes=5))
         assert machine.clock.now() == before + timedelta(minutes=5)
-        assert machine.clock.leap == jump
-        machine.sets(-jump)
-        assert not machine.clock.leap
+        assert machine.clock.skew == jump
+        machine.shift_wall_clock(-jump)
+        assert not machine.clock.skew
         assert machine.clock.now() == before + timedelta(minutes=5)
 
 
-def test_small_corrections_and_a_long_sleep_are_no_leaps() -> None:
-    machine = Machine()
+def test_small_corrections_and_suspension_are_not_jumps() -> None:
+    machine = FakeSystemTime()
     for _ in range(100):
-        machine.sets(timedelta(seconds=30))
-        assert not machine.clock.leap
-    machine.passes(timedelta(days=3))
-    assert not machine.clock.leap
+        machine.shift_wall_clock(timedelta(seconds=30))
+        assert not machine.clock.skew
+    machine.advance(timedelta(days=3))
+    assert not machine.clock.skew
     assert machine.clock.now() == NOON + timedelta(days=3, seconds=3000)
 
 
-def test_a_platform_tells_which_clock_is_right() -> None:
+def test_platform_time_confirms_a_clock_jump() -> None:
     """The clock was wrong at startup, and the jump corrected it."""
-    machine = Machine()
-    machine.sets(-MONTH)
-    assert machine.clock.leap == -MONTH
-    machine.clock.hears(NOON - MONTH)
-    assert not machine.clock.leap
+    machine = FakeSystemTime()
+    machine.shift_wall_clock(-MONTH)
+    assert machine.clock.skew == -MONTH
+    machine.clock.observe_time(NOON - MONTH)
+    assert not machine.clock.skew
     assert machine.clock.now() == NOON - MONTH
 
 
-def test_a_clock_that_was_wrong_from_the_beginning_is_corrected_by_a_platform() -> None:
-    machine = Machine()
-    machine.clock.hears(NOON + MONTH)
+def test_platform_time_corrects_a_clock_that_was_wrong_at_startup() -> None:
+    machine = FakeSystemTime()
+    machine.clock.observe_time(NOON + MONTH)
     assert machine.clock.now() == NOON + MONTH
-    assert machine.clock.leap == -MONTH
+    assert machine.clock.skew == -MONTH

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from adapters.console.simulation import MAIN, account, where
+from adapters.console.simulation import MAIN_CHANNEL, make_console_account, make_console_channel
 from bot.engine.dispatcher import Engine
 from bot.framework.commands import Command, Permission
 from bot.framework.context import CommandContext
@@ -22,39 +22,51 @@ from storage.session import UnitOfWork
 from tests.support.harness import START
 
 
-class Cast(Command):
+class CastLot(Command):
     path = "lot cast"
     description = Text("Draw somebody")
     permission = Permission.COORDINATOR
 
 
-def cast(ctx: CommandContext[UnitOfWork], command: Cast) -> Reply:
-    audit.append_entry(ctx.tx, ctx.group.id, "lot.cast", ctx.now, by=1, facts={"seed": ctx.generate_seed()})
+def cast_lot(ctx: CommandContext[UnitOfWork], command: CastLot) -> Reply:
+    audit.append_entry(
+        ctx.tx, ctx.group.id, "lot.cast", ctx.now, actor=1, facts={"seed": ctx.generate_seed()}
+    )
     return Reply(())
 
 
-LOT = Feature[UnitOfWork](name="lot", description=Text("lots"), commands=(Handler(Cast, cast),))
+LOT_FEATURE = Feature[UnitOfWork](
+    name="lot", description=Text("lots"), commands=(Handler(CastLot, cast_lot),)
+)
 
 
-async def test_the_seed_of_a_draw_is_on_the_record(tmp_path: Path) -> None:
+async def test_seed_of_a_draw_is_in_the_audit_log(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path / 'convenor.db'}")
-    database.prepare()
+    database.ensure_schema()
     store = Store(database)
     seeds = iter(["first seed", "second seed"])
-    engine = Engine(Registry((*FEATURES, LOT)), store, VirtualClock(START), generate_key, lambda: next(seeds))
+    engine = Engine(
+        Registry((*FEATURES, LOT_FEATURE)), store, VirtualClock(START), generate_key, lambda: next(seeds)
+    )
 
     for number, line in enumerate(('/group create "Tea"', "/lot cast", "/lot cast")):
-        request = Request(str(number), account("ana"), where("ana", MAIN), RequestSource.LINE, line=line)
+        request = Request(
+            str(number),
+            make_console_account("ana"),
+            make_console_channel("ana", MAIN_CHANNEL),
+            RequestSource.LINE,
+            line=line,
+        )
         reply = await engine.handle(request)
         assert isinstance(reply, Reply)
         assert reply.accepted
 
-    entries = await store.read(lambda tx: [json.loads(entry.body) for entry in audit.entries(tx, 1)])
+    entries = await store.read(lambda tx: [json.loads(entry.body) for entry in audit.iter_entries(tx, 1)])
     store.close()
     drawn = [entry["facts"]["seed"] for entry in entries if entry["kind"] == "lot.cast"]
     assert drawn == ["first seed", "second seed"]
 
 
-def test_a_key_can_be_passed_to_a_program() -> None:
+def test_key_never_starts_with_a_hyphen() -> None:
     """`convenor export -SAR…` would be read as options."""
     assert not any(generate_key().startswith("-") for _ in range(2000))

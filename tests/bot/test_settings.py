@@ -8,20 +8,20 @@ from pathlib import Path
 
 import pytest
 
-from bot.settings import NAMES, BadSettings, Settings, read_settings
+from bot.settings import FIELDS_BY_VARIABLE, InvalidSettingsError, Settings, read_settings
 
 
 @pytest.fixture(autouse=True)
 def clean_environment(monkeypatch: pytest.MonkeyPatch) -> None:
     for name in list(os.environ):
-        if name.upper() in NAMES or name.startswith("CONVENOR_"):
+        if name.upper() in FIELDS_BY_VARIABLE or name.startswith("CONVENOR_"):
             monkeypatch.delenv(name)
 
 
 KEY = "thirty-two-characters-or-more-of-chance"
 
 
-def test_without_anything_set_there_are_defaults(tmp_path: Path) -> None:
+def test_defaults_apply_when_nothing_is_set(tmp_path: Path) -> None:
     settings = read_settings(tmp_path)
     assert settings.database_url.get_secret_value() == "sqlite:///convenor.db"
     assert (settings.web_host, settings.web_port, settings.web_url) == ("127.0.0.1", 8321, None)
@@ -32,7 +32,7 @@ ENV_EXAMPLE = (Path(__file__).parents[2] / ".env.example").read_text("utf-8")
 
 
 def test_the_example_file_lists_every_setting_once() -> None:
-    assert sorted(re.findall(r"^#?(\w+)=", ENV_EXAMPLE, re.MULTILINE)) == sorted(NAMES)
+    assert sorted(re.findall(r"^#?(\w+)=", ENV_EXAMPLE, re.MULTILINE)) == sorted(FIELDS_BY_VARIABLE)
 
 
 def test_a_copy_of_the_example_file_changes_nothing(tmp_path: Path) -> None:
@@ -49,8 +49,8 @@ def test_the_example_values_are_valid_and_show_the_defaults(tmp_path: Path) -> N
         assert field.default in (None, getattr(settings, name)), name
 
 
-def test_the_names_are_those_of_the_design_and_more() -> None:
-    assert set(NAMES) == {
+def test_environment_variable_names_are_stable() -> None:
+    assert set(FIELDS_BY_VARIABLE) == {
         "CONVENOR_DATABASE_URL",
         "CONVENOR_WEB_HOST",
         "CONVENOR_WEB_PORT",
@@ -79,7 +79,7 @@ def test_the_names_are_those_of_the_design_and_more() -> None:
     }
 
 
-def test_the_environment_comes_before_the_env_file_and_that_before_toml(
+def test_environment_overrides_env_file_which_overrides_toml(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "convenor.toml").write_text(
@@ -113,14 +113,14 @@ def test_toml_may_be_written_in_sections(content: str, tmp_path: Path) -> None:
     assert settings.platforms == {"Discord": "DISCORD_TOKEN"}
 
 
-def test_empty_is_not_set(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_empty_value_counts_as_unset(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / ".env").write_text("DISCORD_TOKEN=\n")
     monkeypatch.setenv("CONVENOR_WEB_PORT", "")
     assert read_settings(tmp_path) == Settings()
 
 
-def test_secrets_never_show(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    secret = [name for name in NAMES if "TOKEN" in name or "SECRET" in name]
+def test_secrets_are_hidden_in_repr_and_dumps(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    secret = [name for name in FIELDS_BY_VARIABLE if "TOKEN" in name or "SECRET" in name]
     for name in secret:
         monkeypatch.setenv(name, "hush-hush" * 4)
     monkeypatch.setenv("CONVENOR_DATABASE_URL", "postgresql://ana:hush-hush@db/convenor")
@@ -155,16 +155,16 @@ def test_secrets_never_show(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> 
     ],
 )
 @pytest.mark.parametrize("in_file", [True, False])
-def test_a_fault_names_the_variable_and_what_to_write(
+def test_error_names_the_variable_and_the_fix(
     in_file: bool, name: str, value: str, advice: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if in_file:
         (tmp_path / ".env").write_text(f"{name}='{value}'\n")
     else:
         monkeypatch.setenv(name, value)
-    with pytest.raises(BadSettings) as raised:
+    with pytest.raises(InvalidSettingsError) as raised:
         read_settings(tmp_path)
-    (error,) = raised.value.faults
+    (error,) = raised.value.errors
     assert error.startswith(name)
     assert advice in error
 
@@ -180,16 +180,14 @@ def test_a_fault_names_the_variable_and_what_to_write(
         (b"\xff\xfe", "cannot be read"),
     ],
 )
-def test_a_fault_in_toml_is_told(content: bytes, message: str, tmp_path: Path) -> None:
+def test_invalid_toml_is_reported(content: bytes, message: str, tmp_path: Path) -> None:
     (tmp_path / "convenor.toml").write_bytes(content)
-    with pytest.raises(BadSettings, match=r"convenor\.toml|CONVENOR_WEB_HOST") as raised:
+    with pytest.raises(InvalidSettingsError, match=r"convenor\.toml|CONVENOR_WEB_HOST") as raised:
         read_settings(tmp_path)
-    assert message in raised.value.faults[0]
+    assert message in raised.value.errors[0]
 
 
-def test_variables_of_others_are_none_of_our_business(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_unrelated_variables_are_ignored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / ".env").write_text("EDITOR=vi\nSLACK_CHANNEL=x\n")
     monkeypatch.setenv("CONVENOR_REQUIRE_POSTGRES", "1")
     assert read_settings(tmp_path) == Settings()
@@ -219,13 +217,13 @@ def test_variables_of_others_are_none_of_our_business(
         ),
     ],
 )
-def test_what_is_of_no_use_by_itself_is_told(content: str, expected: list[str], tmp_path: Path) -> None:
+def test_incomplete_configuration_is_reported(content: str, expected: list[str], tmp_path: Path) -> None:
     (tmp_path / ".env").write_text(content)
-    warnings = read_settings(tmp_path).halves
+    warnings = read_settings(tmp_path).warnings
     assert [warning[: len(prefix)] for warning, prefix in zip(warnings, expected, strict=True)] == expected
 
 
-def test_a_line_that_is_no_setting_is_told(tmp_path: Path) -> None:
+def test_malformed_env_file_line_is_reported(tmp_path: Path) -> None:
     (tmp_path / ".env").write_text("# ours\nEDITOR=vi\nSLACK_APP_TOKEN xapp-1\n")
-    with pytest.raises(BadSettings, match=r"Line 3 of \.env cannot be read"):
+    with pytest.raises(InvalidSettingsError, match=r"Line 3 of \.env cannot be read"):
         read_settings(tmp_path)

@@ -15,18 +15,18 @@ from itertools import count
 
 import pytest
 
-from adapters.console.gateway import Message
+from adapters.console.gateway import RecordedMessage
 from adapters.console.simulation import StepResult
-from adapters.console.users import named
+from adapters.console.users import list_mentioned_names
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.app.bootstrap import build
+from bot.app.bootstrap import build_app
 from bot.blocks import Paragraph
 from bot.models.interactions import MessageContent
 from bot.ports import Clock, Gateway
 from bot.rendering.plain_text import render_plain_text
 from tests.support import chat_preview
 from tests.support.browser import Browser
-from tests.support.harness import App, World
+from tests.support.harness import AppUnderTest, World
 
 SLACK, DISCORD = ChannelRef("slack", "T1", "C1"), ChannelRef("discord", "300", "400")
 PEOPLE = "ana ben chloe dan esra fay gus hal ines jun kofi lea mia noor omar pia raj sara tom uma".split()
@@ -54,7 +54,7 @@ POLLS = (
     ),
 )
 """One poll for each day: its question, its options and the members' vote."""
-ACTIONS = (
+ACTION_ITEMS = (
     ("Write the minutes of Monday", "ben", "tomorrow"),
     ("Ask the regulator for the figures", "chloe", "thursday"),
     ("Prepare slides", "gus", "friday"),
@@ -69,147 +69,159 @@ ACTIONS = (
     ("Thank the hosts", "ana", "monday"),
 )
 """Three action items for each day. The first two are completed on time."""
-TEXT = "Adopt the final report"
+MULTIPART_QUESTION = "Adopt the final report"
 
 
-def on_both_platforms(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
+def make_two_platform_app(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> AppUnderTest:
     """Build the app for Slack and Discord, with sequential keys so that the rotation order is fixed."""
     (recorder,) = gateways.values()
     keys = count(1)
-    return build(
+    return build_app(
         url, {"slack": recorder, "discord": recorder}, clock=clock, key=lambda: f"busy-week-{next(keys):012}"
     )
 
 
-class Week:
+class BusyWeek:
     """The scenario, which records each new message with its time in `posts` and counts `edits` by channel."""
 
     def __init__(self, world: World) -> None:
         self.world = world
-        self.posts: list[tuple[datetime, Message]] = []
+        self.posts: list[tuple[datetime, RecordedMessage]] = []
         self.edits = Counter[ChannelRef]()
         self._posted_at: dict[MessageRef, datetime] = {}
         self._poll_ids: dict[str, str] = {}
 
-    async def says(self, name: str, line: str, home: ChannelRef | None = None) -> StepResult:
+    async def send(self, name: str, line: str, channel: ChannelRef | None = None) -> StepResult:
         """Send a line that must succeed, by default from the member's own platform."""
-        request = self.world.person(name).request(line)
-        home = home or home_of(name)
+        request = self.world.get_actor(name).make_request(line)
+        channel = channel or get_channel(name)
         platform_info = replace(
-            request.known,
-            mentions={f"@{mentioned}": account(mentioned, home_of(mentioned)) for mentioned in named(line)},
+            request.platform_info,
+            mentions={
+                f"@{mentioned}": make_account(mentioned, get_channel(mentioned))
+                for mentioned in list_mentioned_names(line)
+            },
         )
-        step = await self.world.stage.asks(
-            name, replace(request, actor=account(name, home), channel=home, known=platform_info)
+        step = await self.world.simulation.submit_request(
+            name,
+            replace(request, actor=make_account(name, channel), channel=channel, platform_info=platform_info),
         )
         assert step.ok, (name, line, step.text)
         return step
 
-    async def found(self) -> None:
+    async def create_group(self) -> None:
         """Create the group in the preceding week. Ana coordinates on both platforms, and Ines disables DMs."""
-        self.world.make = on_both_platforms
-        await self.world.restarts()
-        self.world.stage.recorder.on_change = self._note
-        await self.says("ana", "/group create 'Internet Access WG' rules:balanced")
-        code = re.search(r"[0-9A-Z]{4}(-[0-9A-Z]{4}){2}", (await self.says("ana", "/member link")).text)
+        self.world.app_factory = make_two_platform_app
+        await self.world.restart()
+        self.world.simulation.recorder.on_change = self._record_message
+        await self.send("ana", "/group create 'Internet Access WG' rules:balanced")
+        code = re.search(r"[0-9A-Z]{4}(-[0-9A-Z]{4}){2}", (await self.send("ana", "/member link")).text)
         assert code is not None
-        await self.says("ana", f"/member link {code[0]} confirm:yes", DISCORD)
-        await self.says("ana", "/group home add group:'Internet Access WG'", DISCORD)
+        await self.send("ana", f"/member link {code[0]} confirm:yes", DISCORD)
+        await self.send("ana", "/group home add group:'Internet Access WG'", DISCORD)
         for index, name in enumerate(PEOPLE):
-            await self.says(name, f"/member join '{STAKEHOLDERS[index % 4]}'")
-            await self.says(name, f"/settings messages:{'channel' if name == 'ines' else 'daily'}")
-        await self.world.passes_until(MONDAY)
+            await self.send(name, f"/member join '{STAKEHOLDERS[index % 4]}'")
+            await self.send(name, f"/settings messages:{'channel' if name == 'ines' else 'daily'}")
+        await self.world.advance_to(MONDAY)
         self.posts.clear()
 
-    async def play(self, *, meets: bool) -> AsyncIterator[int]:
+    async def play(self, *, has_meeting: bool) -> AsyncIterator[int]:
         """Run the week, yielding the number of each day in its evening."""
-        await self.says("ana", "/rota create facilitator 'every wednesday 15:00'")
-        await self.says("ana", "/remind 'Comments to the regulator are due today' 'friday 10:00' to:group")
+        await self.send("ana", "/rota create facilitator 'every wednesday 15:00'")
+        await self.send("ana", "/remind 'Comments to the regulator are due today' 'friday 10:00' to:group")
         for day in range(7):
             for question, options, _ in POLLS[day : day + 1]:
                 await self._open_poll(question, options)
-            for text, owner, due in ACTIONS[3 * day : 3 * day + 3]:
-                await self.says("ana", f"/action add '{text}' who:@{owner} due:'{due}'")
+            for text, owner, due in ACTION_ITEMS[3 * day : 3 * day + 3]:
+                await self.send("ana", f"/action add '{text}' who:@{owner} due:'{due}'")
             if day in (1, 2):
-                await self.says(ACTIONS[day - 1][1], f"/action done A-{day}")
-            await self.world.passes(hours=3)
+                await self.send(ACTION_ITEMS[day - 1][1], f"/action done A-{day}")
+            await self.world.advance(hours=3)
             for question, _, answer in POLLS[day : day + 1]:
                 await self._vote(question, answer)
             if day == 2:
-                await self.says(
+                await self.send(
                     "fay",
                     f"/object {self._poll_ids[POLLS[2][0]]} 'It has no appeal against a ruling of the chairs.'",
                 )
-            if meets:
-                await self._meet(day)
-            await self.world.passes_until(MONDAY + timedelta(days=day, hours=15))
+            if has_meeting:
+                await self._run_meeting_steps(day)
+            await self.world.advance_to(MONDAY + timedelta(days=day, hours=15))
             yield day
-            await self.world.passes_until(MONDAY + timedelta(days=day + 1))
+            await self.world.advance_to(MONDAY + timedelta(days=day + 1))
 
     async def _open_poll(self, question: str, settings: str) -> None:
-        await self.says("ana", f"/poll open '{question}' {settings}")
+        await self.send("ana", f"/poll open '{question}' {settings}")
         self._poll_ids[question] = f"P-{len(self._poll_ids) + 1}"
 
     async def _vote(self, question: str, answer: str) -> None:
         for name in PEOPLE[:14]:
-            await self.says(name, f"/poll vote {self._poll_ids[question]} {answer}")
+            await self.send(name, f"/poll vote {self._poll_ids[question]} {answer}")
 
-    async def _meet(self, day: int) -> None:
+    async def _run_meeting_steps(self, day: int) -> None:
         if day == 0:
-            await self.says("ana", "/meet 'thursday 14:00' 'Weekly call' link:https://call.example.org/wg")
+            await self.send("ana", "/meet 'thursday 14:00' 'Weekly call' link:https://call.example.org/wg")
         elif day == 1:
             items = " | ".join(f"Recommendation {number}" for number in range(1, 11))
-            await self._open_poll(TEXT, f"method:consent parts:'{items}' closes:'saturday 12:00'")
-            await self._vote(TEXT, "agree")
+            await self._open_poll(
+                MULTIPART_QUESTION, f"method:consent parts:'{items}' closes:'saturday 12:00'"
+            )
+            await self._vote(MULTIPART_QUESTION, "agree")
         elif day == 3:
-            await self.world.passes(minutes=155)
+            await self.world.advance(minutes=155)
             for name in PEOPLE[:7]:
-                await self.says(name, "/meeting come M-1 here")
+                await self.send(name, "/meeting come M-1 here")
 
-    def _note(self, message: Message) -> None:
-        if message.edited:
+    def _record_message(self, message: RecordedMessage) -> None:
+        if message.is_edited:
             self.edits[message.channel] += 1
         else:
             self._posted_at[message.ref] = self.world.now
             self.posts.append((self.world.now, message))
 
-    def standing(self, home: ChannelRef) -> list[tuple[datetime, MessageContent]]:
+    def list_current_messages(self, channel: ChannelRef) -> list[tuple[datetime, MessageContent]]:
         """List a channel's current messages with their posting times, including the pinned card."""
-        messages = sorted(self.world.stage.recorder.messages.values(), key=lambda message: message.order)
+        messages = sorted(
+            self.world.simulation.recorder.messages.values(), key=lambda message: message.sequence
+        )
         return [
-            (self._posted_at[message.ref], message.view) for message in messages if message.channel == home
+            (self._posted_at[message.ref], message.content)
+            for message in messages
+            if message.channel == channel
         ]
 
 
-def home_of(name: str) -> ChannelRef:
+def get_channel(name: str) -> ChannelRef:
     """Return the channel of a member's platform."""
     return (SLACK, DISCORD)[PEOPLE.index(name) % 2]
 
 
-def account(name: str, home: ChannelRef) -> AccountRef:
+def make_account(name: str, channel: ChannelRef) -> AccountRef:
     """Build a member's account on the platform of a channel."""
-    return AccountRef(home.platform, "", name)
+    return AccountRef(channel.platform, "", name)
 
 
-def things(message: Message) -> list[str]:
+def list_notification_items(message: RecordedMessage) -> list[str]:
     """List the paragraphs of a direct message, without relative times such as "(in 2 days)"."""
-    blocks = [block for block in message.view.blocks if isinstance(block, Paragraph)]
-    return [re.sub(r" \([^)]*\)", "", render_plain_text((block,), message.view.reader)) for block in blocks]
+    blocks = [block for block in message.content.blocks if isinstance(block, Paragraph)]
+    return [
+        re.sub(r" \([^)]*\)", "", render_plain_text((block,), message.content.locale)) for block in blocks
+    ]
 
 
 @pytest.mark.parametrize(("has_meeting", "max_posts", "max_pixels"), [(False, 9, 2200), (True, 12, 2950)])
 @pytest.mark.slow
-async def test_a_busy_week_is_calm(
+async def test_busy_week_stays_within_post_and_notification_limits(
     world: World, browser: Browser, has_meeting: bool, max_posts: int, max_pixels: int
 ) -> None:
-    week, evenings = Week(world), list[str]()
-    await week.found()
-    async for _ in week.play(meets=has_meeting):
+    week, evenings = BusyWeek(world), list[str]()
+    await week.create_group()
+    async for _ in week.play(has_meeting=has_meeting):
         evenings += (
-            chat_preview.channel(channel.platform, week.standing(channel), world.now)
+            chat_preview.render_channel(channel.platform, week.list_current_messages(channel), world.now)
             for channel in (SLACK, DISCORD)
         )
-    async with browser.page(width=chat_preview.WIDTH) as page:
+    async with browser.open_page(width=chat_preview.WIDTH) as page:
         await page.set_content(chat_preview.STYLE + "".join(evenings))
         heights = await page.locator(".channel").evaluate_all("all => all.map(each => each.offsetHeight)")
     assert max(heights) <= max_pixels
@@ -220,25 +232,27 @@ async def test_a_busy_week_is_calm(
         assert len(meeting) == 2 * has_meeting, "its card comes down once"
         assert len(channel_posts) - has_meeting <= max_posts, [post.text for post in channel_posts]
         assert week.edits[channel] <= 49
-        assert_told_once([post for post in channel_posts if post not in meeting], TEXT if has_meeting else "")
+        assert_announced_once(
+            [post for post in channel_posts if post not in meeting], MULTIPART_QUESTION if has_meeting else ""
+        )
 
     private = [(posted_at, message) for posted_at, message in week.posts if message.channel.is_private]
     assert 0 < max(Counter(post.channel for _, post in private).values()) <= 3
     assert max(Counter((post.channel, posted_at.date()) for posted_at, post in private).values()) == 1
-    mentions = Counter((post.channel, item) for _, post in private for item in things(post))
+    mentions = Counter((post.channel, item) for _, post in private for item in list_notification_items(post))
     assert max(mentions.values()) == 1, mentions.most_common(1)
 
 
-def assert_told_once(posts: list[Message], text: str) -> None:
+def assert_announced_once(posts: list[RecordedMessage], multipart_question: str) -> None:
     """Assert that each poll has one card and, once closed, one silent result line.
 
     Action items and turns must appear only on the pinned card.
     """
-    closed = [*(question for question, *_ in POLLS[:3]), *filter(None, [text])]
+    closed = [*(question for question, *_ in POLLS[:3]), *filter(None, [multipart_question])]
     for question in {*closed, *(question for question, *_ in POLLS)}:
         card, *results = (post for post in posts if question in post.text)
         assert card.text.startswith("P-")
         assert len(results) == (question in closed), question
-        assert all(post.view.is_silent and "\n" not in post.text for post in results)
-    for fact in ("Facilitator", *(action for action, *_ in ACTIONS)):
+        assert all(post.content.is_silent and "\n" not in post.text for post in results)
+    for fact in ("Facilitator", *(action for action, *_ in ACTION_ITEMS)):
         assert not any(fact in post.text for post in posts), fact

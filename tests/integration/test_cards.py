@@ -5,36 +5,36 @@ from __future__ import annotations
 import re
 from datetime import timedelta
 
-from adapters.common.html.renderer import Renderer, hidden_inputs
-from bot.blocks import Breakdown, Paragraph, Tone, tone_of
+from adapters.common.html.renderer import HtmlRenderer, render_hidden_inputs
+from bot.blocks import Breakdown, Paragraph, Tone, find_tone
 from bot.models.interactions import MessageContent
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
-from tests.support.expected_views import as_in_book, payloads, written
+from tests.support.expected_views import assert_matches_view, list_payload_texts, render_notation
 from tests.support.harness import START, World
-from tests.support.scenarios.poll_group import four
-from tests.support.site import opened
+from tests.support.scenarios.poll_group import create_group_of_four
+from tests.support.site import open_site
 
 MONDAY = START + timedelta(days=6)
 
 
-def standing(world: World) -> list[MessageContent]:
+def list_channel_messages(world: World) -> list[MessageContent]:
     """List the current messages in the channel, oldest first."""
-    messages = sorted(world.stage.recorder.messages.values(), key=lambda message: message.order)
-    return [message.view for message in messages if not message.channel.is_private]
+    messages = sorted(world.simulation.recorder.messages.values(), key=lambda message: message.sequence)
+    return [message.content for message in messages if not message.channel.is_private]
 
 
-async def test_an_objection_is_amber_and_has_its_answer_below_it(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll "Adopt it" method:consent closes:"8 december 12:00"')
-    assert tone_of(world.card("P-1").blocks) is Tone.OPEN
-    await ben.says('/object P-1 "Prices are missing."')
-    await ana.says('/objection answer O-1 "We add them." changes')
-    await ana.says("/vote P-1 agree")
-    assert tone_of(world.card("P-1").blocks) is Tone.CARE
-    as_in_book(
+async def test_card_with_an_objection_is_amber_and_shows_the_response(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Adopt it" method:consent closes:"8 december 12:00"')
+    assert find_tone(world.get_message("P-1").blocks) is Tone.OPEN
+    await ben.send('/object P-1 "Prices are missing."')
+    await ana.send('/objection answer O-1 "We add them." changes')
+    await ana.send("/vote P-1 agree")
+    assert find_tone(world.get_message("P-1").blocks) is Tone.WARNING
+    assert_matches_view(
         "poll-answered",
-        world.card("P-1"),
+        world.get_message("P-1"),
         proposal="Adopt it",
         who="ben",
         reason="Prices are missing.",
@@ -45,96 +45,105 @@ async def test_an_objection_is_amber_and_has_its_answer_below_it(world: World) -
         m=4,
         id="P-1",
     )
-    assert (await ben.says("/objection keep O-1")).ok
-    assert "answers" not in " ".join(written(world.card("P-1"))), "the objection has the last word"
+    assert (await ben.send("/objection keep O-1")).ok
+    assert "answers" not in " ".join(render_notation(world.get_message("P-1"))), (
+        "the objection has the last word"
+    )
 
 
-async def test_missing_groups_are_named_once_somebody_has_voted_and_bars_have_their_colours(
+async def test_card_names_missing_stakeholder_groups_and_colors_its_bars(
     world: World,
 ) -> None:
-    ana, ben, cleo, dan = world.people("ana", "ben", "cleo", "dan")
-    await ana.says('/group create "Tea" rules:balanced')
-    await ana.says(
+    ana, ben, cleo, dan = world.get_actors("ana", "ben", "cleo", "dan")
+    await ana.send('/group create "Tea" rules:balanced')
+    await ana.send(
         "/member import @ana, government | @ben, government | @cleo, private sector | @dan, civil society"
     )
-    assert "No votes yet" not in (await ana.says('/poll open "Tea?" closes:friday')).post()
-    await ana.says("/vote P-1 yes")
-    assert "No votes yet from" in (await ben.says("/vote P-1 abstain")).post()
-    await cleo.says("/vote P-1 yes")
-    await dan.says("/vote P-1 no")
-    await world.passes(days=4)
-    card = world.card("P-1")
+    assert "No votes yet" not in (await ana.send('/poll open "Tea?" closes:friday')).get_post()
+    await ana.send("/vote P-1 yes")
+    assert "No votes yet from" in (await ben.send("/vote P-1 abstain")).get_post()
+    await cleo.send("/vote P-1 yes")
+    await dan.send("/vote P-1 no")
+    await world.advance(days=4)
+    card = world.get_message("P-1")
     (bars,) = (block for block in card.blocks if isinstance(block, Breakdown))
-    assert [format_text(word, card.reader, PlainMarkup()) for word in bars.parts] == [
+    assert [format_text(word, card.locale, PlainMarkup()) for word in bars.categories] == [
         "yes",
         "no",
         "abstained",
     ], "blue, amber, grey"
-    page = Renderer(reader=card.reader, hidden=hidden_inputs(once="k3y")).cards((bars,))
+    page = HtmlRenderer(locale=card.locale, hidden_inputs=render_hidden_inputs(once="k3y")).render_blocks(
+        (bars,)
+    )
     assert re.findall(r'class="(for|against|apart)"', page)[-3:] == ["for", "against", "apart"], "its key"
 
 
-async def test_only_the_first_vote_says_that_names_follow(world: World) -> None:
-    ana, *_ = await four(world)
+async def test_only_a_first_open_vote_warns_that_names_will_be_shown(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
     for line in (
         '/poll open "Tea?"',
         "/poll open question:Text? parts:'One | Two'",
         '/poll open "Secret?" secret:yes',
     ):
-        assert "after it closes" not in (await ana.says(line)).post()
-    results = [await ana.says(f"/vote P-{n} {answer}") for n in (1, 2, 3) for answer in ("yes", "no")]
+        assert "after it closes" not in (await ana.send(line)).get_post()
+    results = [await ana.send(f"/vote P-{n} {answer}") for n in (1, 2, 3) for answer in ("yes", "no")]
     assert ["Names are shown after it closes." in result.text for result in results] == [True, False] * 2 + [
         False
     ] * 2
 
 
-async def test_results_that_differ_share_a_post_without_a_colour(world: World) -> None:
-    actors = await four(world)
-    await actors[0].says('/poll open "Tea?" closes:friday')
-    await actors[0].says("/poll open question:Where? options:'Lima | Oslo | Quito' binding:no closes:friday")
+async def test_mixed_results_share_one_post_without_a_color(world: World) -> None:
+    actors = await create_group_of_four(world)
+    await actors[0].send('/poll open "Tea?" closes:friday')
+    await actors[0].send("/poll open question:Where? options:'Lima | Oslo | Quito' binding:no closes:friday")
     for actor in actors:
-        await actor.says("/vote P-1 yes")
-        await actor.says("/vote P-2 Lima")
-    await world.passes(days=4)
-    assert written(standing(world)[-1]) == ["✓ **Passed:** Tea?", "**Lima leads:** Where?"]
-    assert tone_of(standing(world)[-1].blocks) is None
-    assert written(world.card("P-2"))[1] == "**Lima leads.** 4 votes. This is advice."
+        await actor.send("/vote P-1 yes")
+        await actor.send("/vote P-2 Lima")
+    await world.advance(days=4)
+    assert render_notation(list_channel_messages(world)[-1]) == [
+        "✓ **Passed:** Tea?",
+        "**Lima leads:** Where?",
+    ]
+    assert find_tone(list_channel_messages(world)[-1].blocks) is None
+    assert render_notation(world.get_message("P-2"))[1] == "**Lima leads.** 4 votes. This is advice."
 
 
-async def test_the_pinned_card_comes_down_on_monday_below_three_messages(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll open "One?" closes:friday')
-    await world.passes_until(MONDAY)
-    assert [message.is_pinned for message in standing(world)] == [True, False, False], "a card and its result"
-    await ana.says("/poll open question:Two? closes:'in 30 days'")
-    await ana.says("/poll open question:Three? closes:'in 30 days'")
-    await world.passes(days=7, minutes=-1)
-    assert standing(world)[0].is_pinned
-    await world.passes(minutes=1)
-    assert [message.is_pinned for message in standing(world)] == [False] * 4 + [True]
-    card = standing(world)[-1]
-    assert not (await world.passes(days=7)).step.posts[:-1], "it stays, and only the digest comes"
-    assert card.push is not None
+async def test_pinned_card_is_reposted_on_monday_after_three_messages(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "One?" closes:friday')
+    await world.advance_to(MONDAY)
+    assert [message.is_pinned for message in list_channel_messages(world)] == [True, False, False], (
+        "a card and its result"
+    )
+    await ana.send("/poll open question:Two? closes:'in 30 days'")
+    await ana.send("/poll open question:Three? closes:'in 30 days'")
+    await world.advance(days=7, minutes=-1)
+    assert list_channel_messages(world)[0].is_pinned
+    await world.advance(minutes=1)
+    assert [message.is_pinned for message in list_channel_messages(world)] == [False] * 4 + [True]
+    card = list_channel_messages(world)[-1]
+    assert not (await world.advance(days=7)).step.posts[:-1], "it stays, and only the digest comes"
+    assert card.notification_text is not None
     assert (
-        render_plain_text((Paragraph(card.push),), card.reader)
+        render_plain_text((Paragraph(card.notification_text),), card.locale)
         == "This week in Tea: 2 to vote on, 0 to do, 0 late."
     )
 
 
-async def test_results_count_among_the_messages_below_it(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll open "One?" closes:friday')
-    await ana.says("/poll open question:Two? closes:'in 30 days'")
-    await world.passes_until(MONDAY)
-    assert standing(world)[-1].is_pinned
+async def test_results_count_towards_reposting_the_pinned_card(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "One?" closes:friday')
+    await ana.send("/poll open question:Two? closes:'in 30 days'")
+    await world.advance_to(MONDAY)
+    assert list_channel_messages(world)[-1].is_pinned
 
 
-async def test_the_pinned_card_has_three_actions_and_knows_what_is_late(world: World) -> None:
-    ana, *_ = await four(world)
+async def test_pinned_card_shows_three_action_items_with_overdue_first(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
     for name, due in zip("ABCDE", ("wednesday",) * 3 + ("friday",) * 2, strict=True):
-        await ana.says(f"/action add 'Do {name}' due:{due}")
-    await world.passes(days=2)
-    assert written(standing(world)[0])[1:-1] == [
+        await ana.send(f"/action add 'Do {name}' due:{due}")
+    await world.advance(days=2)
+    assert render_notation(list_channel_messages(world)[0])[1:-1] == [
         "**Late**",
         "Do A. ana",
         "Do B. ana",
@@ -145,12 +154,12 @@ async def test_the_pinned_card_has_three_actions_and_knows_what_is_late(world: W
     ]
 
 
-async def test_the_pinned_card_links_the_record_of_a_public_group(story_url: str) -> None:
-    async with opened(story_url) as site:
-        ana, *_ = await four(site.world)
-        assert "Record" not in " ".join(written(standing(site.world)[0]))
-        await ana.says("/group set public:yes address:tea")
-        await site.world.passes(days=3)
-        (card,) = (message for message in standing(site.world) if message.is_pinned)
-        count = written(card)[-1].removeprefix("-# Record ")
-        assert all(f"/tea/record#{count}-" in texts[-1] for texts in payloads(card).values())
+async def test_pinned_card_links_to_the_audit_log_of_a_public_group(story_url: str) -> None:
+    async with open_site(story_url) as site:
+        ana, *_ = await create_group_of_four(site.world)
+        assert "Record" not in " ".join(render_notation(list_channel_messages(site.world)[0]))
+        await ana.send("/group set public:yes address:tea")
+        await site.world.advance(days=3)
+        (card,) = (message for message in list_channel_messages(site.world) if message.is_pinned)
+        count = render_notation(card)[-1].removeprefix("-# Record ")
+        assert all(f"/tea/record#{count}-" in texts[-1] for texts in list_payload_texts(card).values())

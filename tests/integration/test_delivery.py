@@ -12,11 +12,11 @@ from pathlib import Path
 import pytest
 
 from bot.errors import DeliveryFailure, GatewayError
-from bot.models.delivery_log import DeliveryState, NotificationKind, Reason
+from bot.models.delivery_log import DeliveryReason, DeliveryState, NotificationKind
 from storage.account import delivery_log, personal_data
 from storage.session import UnitOfWork
-from tests.support.flaky_gateway import away
-from tests.support.scenarios.chat_and_email import MixedWorld, open_mixed_world
+from tests.support.flaky_gateway import make_outage_error
+from tests.support.scenarios.chat_and_email import ChatAndEmailWorld, open_chat_and_email_world
 
 pytestmark = pytest.mark.threads
 
@@ -29,60 +29,60 @@ def december(day: int, hour: int = 0, minute: int = 0) -> datetime:
 
 
 @pytest.fixture
-async def tea(story_url: str) -> AsyncIterator[MixedWorld]:
+async def tea(story_url: str) -> AsyncIterator[ChatAndEmailWorld]:
     """Provide a group coordinated by Ana, with Ben as a member, on Tuesday 1 December at 10:00 UTC."""
-    async with open_mixed_world(story_url, december(1, 10)) as tea:
+    async with open_chat_and_email_world(story_url, december(1, 10)) as tea:
         await tea.create_group("ana", "Tea")
-        await tea.says("ben", '/member join "civil society"')
+        await tea.send("ben", '/member join "civil society"')
         yield tea
 
 
-async def until(tea: MixedWorld, day: int, hour: int = 0, minute: int = 0) -> None:
+async def advance_to(tea: ChatAndEmailWorld, day: int, hour: int = 0, minute: int = 0) -> None:
     """Advance the clock to a time in December 2026."""
-    await tea.world.passes_until(december(day, hour, minute))
+    await tea.world.advance_to(december(day, hour, minute))
 
 
 async def read_outcomes(
-    tea: MixedWorld, name: str, short_id: str | None = None
+    tea: ChatAndEmailWorld, name: str, short_id: str | None = None
 ) -> list[tuple[str, str, str]]:
     """Return the kind, state and reason of a person's entries in the delivery log."""
     return [(entry.kind, entry.state, entry.reason) for entry in await tea.read_log(name, short_id)]
 
 
-async def read_digest_outcomes(tea: MixedWorld, name: str) -> list[tuple[str, str]]:
+async def read_digest_outcomes(tea: ChatAndEmailWorld, name: str) -> list[tuple[str, str]]:
     """Return the state and reason of a person's digests in the delivery log."""
     return [(state, reason) for kind, state, reason in await read_outcomes(tea, name) if kind == "digest"]
 
 
-async def pass_poll(tea: MixedWorld, question: str) -> None:
+async def pass_poll(tea: ChatAndEmailWorld, question: str) -> None:
     """Open a poll, have Ana and Ben vote yes, and close it."""
-    await tea.says("ana", f'/poll open "{question}" closes:"in 2 days"')
+    await tea.send("ana", f'/poll open "{question}" closes:"in 2 days"')
     short_id = re.findall(r"P-\d+", tea.list_messages("#main", question)[0].text)[0]
     for name in ("ana", "ben"):
-        await tea.says(name, f"/poll vote {short_id} yes")
-    await tea.says("ana", f"/poll close {short_id}")
+        await tea.send(name, f"/poll vote {short_id} yes")
+    await tea.send("ana", f"/poll close {short_id}")
 
 
-def refuse(hindrance: DeliveryFailure) -> GatewayError:
+def make_permanent_error(failure: DeliveryFailure) -> GatewayError:
     """Build the error for a delivery that has failed permanently."""
-    return GatewayError("refused", permanent=True, hindrance=hindrance)
+    return GatewayError("refused", permanent=True, failure=failure)
 
 
 # Requested reminders
 
 
-async def test_a_reminder_for_a_quiet_day_arrives_as_confirmed(tea: MixedWorld) -> None:
-    result = await tea.says("ben", '/remind "Agenda" saturday')
+async def test_a_reminder_for_a_quiet_day_arrives_as_confirmed(tea: ChatAndEmailWorld) -> None:
+    result = await tea.send("ben", '/remind "Agenda" saturday')
     assert "Sat 5 Dec, 09:00" in result.text
-    await until(tea, 14)
+    await advance_to(tea, 14)
     assert tea.list_times("ben", "Agenda") == ["Sat 5 09:00"]
     assert await read_outcomes(tea, "ben", "N-1") == [("requested", "sent", "scheduled")]
 
 
-async def test_reminders_on_consecutive_days_each_arrive_on_their_day(tea: MixedWorld) -> None:
-    await tea.says("ben", '/remind "One" wednesday')
-    await tea.says("ben", '/remind "Two" thursday')
-    await until(tea, 14)
+async def test_reminders_on_consecutive_days_each_arrive_on_their_day(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", '/remind "One" wednesday')
+    await tea.send("ben", '/remind "Two" thursday')
+    await advance_to(tea, 14)
     assert (tea.list_times("ben", "One"), tea.list_times("ben", "Two")) == (["Wed 2 09:00"], ["Thu 3 09:00"])
 
 
@@ -95,215 +95,221 @@ async def test_reminders_on_consecutive_days_each_arrive_on_their_day(tea: Mixed
         '/away until:"8 december"',
     ],
 )
-async def test_settings_and_absences_do_not_move_a_reminder(tea: MixedWorld, line: str) -> None:
-    await tea.says("ben", line)
-    assert "Thu 3 Dec, 09:00" in (await tea.says("ben", '/remind "Agenda" thursday')).text
-    await until(tea, 14)
+async def test_settings_and_absences_do_not_move_a_reminder(tea: ChatAndEmailWorld, line: str) -> None:
+    await tea.send("ben", line)
+    assert "Thu 3 Dec, 09:00" in (await tea.send("ben", '/remind "Agenda" thursday')).text
+    await advance_to(tea, 14)
     assert tea.list_times("ben", "Agenda") == ["Thu 3 09:00"]
 
 
-async def test_a_reminder_in_the_past_is_refused(tea: MixedWorld) -> None:
-    result = await tea.tries("ben", '/remind "Agenda" "30 november 2026 9:00"')
+async def test_a_reminder_in_the_past_is_refused(tea: ChatAndEmailWorld) -> None:
+    result = await tea.try_send("ben", '/remind "Agenda" "30 november 2026 9:00"')
     assert not result.ok
     assert "has passed" in result.text
     assert await tea.read_log("ben") == []
 
 
-async def test_every_one_of_many_simultaneous_reminders_is_named(tea: MixedWorld) -> None:
+async def test_simultaneous_reminders_are_all_delivered(tea: ChatAndEmailWorld) -> None:
     for number in range(12):
-        await tea.says("ben", f'/remind "Task {number}." thursday')
-    await until(tea, 4)
+        await tea.send("ben", f'/remind "Task {number}." thursday')
+    await advance_to(tea, 4)
     assert all(tea.list_times("ben", f"Task {number}.") == ["Thu 3 09:00"] for number in range(12))
     assert len(tea.list_messages("ben")) == 2
 
 
-async def test_a_reminder_of_somebody_who_left_is_logged_as_dropped(tea: MixedWorld) -> None:
-    await tea.says("ben", '/remind "Agenda" thursday')
-    await tea.says("ben", "/member leave sure:yes")
-    await until(tea, 4)
+async def test_reminder_of_a_former_member_is_logged_as_dropped(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", '/remind "Agenda" thursday')
+    await tea.send("ben", "/member leave sure:yes")
+    await advance_to(tea, 4)
     assert await read_outcomes(tea, "ben", "N-1") == [("requested", "dropped", "not_a_member")]
 
 
 @pytest.mark.parametrize(("rejoins_after_days", "resumes"), [(4, True), (40, False)])
 async def test_a_repeating_reminder_resumes_if_its_author_rejoins_soon(
-    tea: MixedWorld, rejoins_after_days: int, resumes: bool
+    tea: ChatAndEmailWorld, rejoins_after_days: int, resumes: bool
 ) -> None:
-    await tea.says("ben", '/remind "Agenda" "every thursday 9:00"')
-    await tea.says("ben", '/remind "Slides" wednesday')
-    await tea.says("ben", "/member leave sure:yes")
-    await tea.world.passes(days=rejoins_after_days)
-    await tea.says("ben", '/member join "civil society"')
-    listed = (await tea.says("ben", "/reminder list")).text
+    await tea.send("ben", '/remind "Agenda" "every thursday 9:00"')
+    await tea.send("ben", '/remind "Slides" wednesday')
+    await tea.send("ben", "/member leave sure:yes")
+    await tea.world.advance(days=rejoins_after_days)
+    await tea.send("ben", '/member join "civil society"')
+    listed = (await tea.send("ben", "/reminder list")).text
     assert ("Agenda" in listed, "Slides" in listed) == (resumes, False)
-    await tea.world.passes(days=14)
+    await tea.world.advance(days=14)
     assert tea.list_times("ben", "Agenda") == (["Thu 10 09:00", "Thu 17 09:00"] if resumes else [])
     assert (("requested", "sent", "scheduled") in await read_outcomes(tea, "ben", "N-1")) is resumes
 
 
-async def test_a_snoozed_repeating_reminder_arrives_at_the_confirmed_time(tea: MixedWorld) -> None:
-    await tea.says("ben", '/remind "Agenda" "every thursday 9:00"')
-    await until(tea, 3, 10)
-    await tea.says("ben", '/reminder snooze N-1 "in 1 hour"')
-    text = (await tea.says("ben", '/reminder snooze N-1 "5 december 15:00"')).text
+async def test_a_snoozed_repeating_reminder_arrives_at_the_confirmed_time(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", '/remind "Agenda" "every thursday 9:00"')
+    await advance_to(tea, 3, 10)
+    await tea.send("ben", '/reminder snooze N-1 "in 1 hour"')
+    text = (await tea.send("ben", '/reminder snooze N-1 "5 december 15:00"')).text
     assert "I will remind you Sat 5 Dec, 15:00" in text
     assert "It comes again every Thursday at 09:00." in text
-    await until(tea, 11)
+    await advance_to(tea, 11)
     assert tea.list_times("ben", "Agenda") == ["Thu 3 09:00", "Sat 5 15:00", "Thu 10 09:00"]
 
 
-async def test_marking_a_repeating_reminder_as_done_ends_its_snooze(tea: MixedWorld) -> None:
-    await tea.says("ben", '/remind "Agenda" "every thursday 9:00"')
-    await until(tea, 3, 10)
-    await tea.says("ben", '/reminder snooze N-1 "in 1 hour"')
-    await tea.says("ben", "/reminder done N-1")
-    await until(tea, 11)
+async def test_marking_a_repeating_reminder_as_done_ends_its_snooze(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", '/remind "Agenda" "every thursday 9:00"')
+    await advance_to(tea, 3, 10)
+    await tea.send("ben", '/reminder snooze N-1 "in 1 hour"')
+    await tea.send("ben", "/reminder done N-1")
+    await advance_to(tea, 11)
     assert tea.list_times("ben", "Agenda") == ["Thu 3 09:00", "Thu 10 09:00"]
 
 
-async def test_a_repeating_reminder_names_its_time_zone_if_the_reader_has_another(tea: MixedWorld) -> None:
-    assert "at 09:00:" in (await tea.says("ben", '/remind "Own" "every thursday 9:00"')).text
-    await tea.says("ben", '/settings zone:"Asia/Kathmandu"')
-    await tea.says("ana", '/settings zone:"Pacific/Auckland"')
-    assert "at 09:00 UTC" in (await tea.says("ana", '/remind "All" "every friday 9:00" to:group')).text
-    assert (await tea.says("ben", "/reminder list")).text.count("at 09:00 UTC") == 2
-    await until(tea, 5)
+async def test_a_repeating_reminder_names_its_time_zone_if_the_reader_has_another(
+    tea: ChatAndEmailWorld,
+) -> None:
+    assert "at 09:00:" in (await tea.send("ben", '/remind "Own" "every thursday 9:00"')).text
+    await tea.send("ben", '/settings zone:"Asia/Kathmandu"')
+    await tea.send("ana", '/settings zone:"Pacific/Auckland"')
+    assert "at 09:00 UTC" in (await tea.send("ana", '/remind "All" "every friday 9:00" to:group')).text
+    assert (await tea.send("ben", "/reminder list")).text.count("at 09:00 UTC") == 2
+    await advance_to(tea, 5)
     assert tea.list_times("ben", "Own") + tea.list_times("#main", "All") == ["Thu 3 09:00", "Fri 4 09:00"]
 
 
 # Deadlines
 
 
-async def test_a_weekly_reader_hears_of_an_action_item_and_is_reminded(tea: MixedWorld) -> None:
-    await tea.says("ben", "/settings messages:weekly")
-    await tea.says("ana", '/action add "Draft" who:@ben due:"18 december"')
-    await until(tea, 29)
+async def test_weekly_recipient_is_notified_and_reminded_of_an_action_item(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", "/settings messages:weekly")
+    await tea.send("ana", '/action add "Draft" who:@ben due:"18 december"')
+    await advance_to(tea, 29)
     assert tea.list_times("ben", "Draft") == ["Mon 7 09:00", "Mon 14 09:00", "Mon 21 09:00", "Mon 28 09:00"]
     new, reminder, overdue, _ = (message.text for message in tea.list_messages("ben", "Draft"))
     assert ("New for you" in new, "New for you" in reminder, "was due" in overdue) == (True, False, True)
 
 
-async def test_another_action_item_does_not_displace_a_reminder(tea: MixedWorld) -> None:
-    await tea.says("ana", '/action add "Draft" who:@ben due:"13 december"')
-    await until(tea, 9, 10)
-    await tea.says("ana", '/action add "Other" who:@ben')
-    await until(tea, 13, 23)
+async def test_another_action_item_does_not_displace_a_reminder(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/action add "Draft" who:@ben due:"13 december"')
+    await advance_to(tea, 9, 10)
+    await tea.send("ana", '/action add "Other" who:@ben')
+    await advance_to(tea, 13, 23)
     assert tea.list_times("ben", "Draft") == ["Wed 2 09:00", "Thu 10 09:00"]
     assert tea.list_times("ben", "Other") == ["Thu 10 09:00"]
 
 
-async def test_a_deadline_after_todays_message_gets_a_new_message(tea: MixedWorld) -> None:
-    await until(tea, 2, 10)
-    await tea.says("ana", '/action add "First" who:@ben')
-    await until(tea, 3, 10)
-    await tea.says("ana", '/action add "Draft" who:@ben due:"sunday 8:00"')
-    await until(tea, 6, 8)
+async def test_a_deadline_after_todays_message_gets_a_new_message(tea: ChatAndEmailWorld) -> None:
+    await advance_to(tea, 2, 10)
+    await tea.send("ana", '/action add "First" who:@ben')
+    await advance_to(tea, 3, 10)
+    await tea.send("ana", '/action add "Draft" who:@ben due:"sunday 8:00"')
+    await advance_to(tea, 6, 8)
     assert tea.list_times("ben", "Draft") == ["Fri 4 09:00"]
 
 
-async def test_a_weekly_reader_hears_of_a_monday_meeting_on_friday(tea: MixedWorld) -> None:
-    await tea.says("ben", "/settings messages:weekly")
-    await tea.says("ana", '/meet "Sync" "14 december 9:30"')
-    await until(tea, 15)
+async def test_weekly_recipient_is_notified_of_a_monday_meeting_on_friday(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", "/settings messages:weekly")
+    await tea.send("ana", '/meet "Sync" "14 december 9:30"')
+    await advance_to(tea, 15)
     assert tea.list_times("ben", "Sync") == ["Fri 11 09:00"]
 
 
-async def test_a_postponed_meeting_is_announced_before_its_former_time(tea: MixedWorld) -> None:
-    await tea.says("ana", '/meet "Sync" "7 december 8:00"')
-    await until(tea, 4, 15)
-    await tea.says("ana", '/meeting edit M-1 when:"12 december 8:00"')
-    await until(tea, 7, 8)
+async def test_a_postponed_meeting_is_announced_before_its_former_time(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/meet "Sync" "7 december 8:00"')
+    await advance_to(tea, 4, 15)
+    await tea.send("ana", '/meeting edit M-1 when:"12 december 8:00"')
+    await advance_to(tea, 7, 8)
     assert tea.list_times("ben", "New time") == ["Sun 6 09:00"]
 
 
 @pytest.mark.parametrize(("polls", "messages"), [(6, 1), (23, 2)])
-async def test_every_poll_that_closes_is_named(tea: MixedWorld, polls: int, messages: int) -> None:
+async def test_reminders_name_every_closing_poll(tea: ChatAndEmailWorld, polls: int, messages: int) -> None:
     for number in range(polls):
-        await tea.says("ana", f'/poll open "Question {number}?" closes:"4 december 12:00"')
-    await until(tea, 4, 11)
+        await tea.send("ana", f'/poll open "Question {number}?" closes:"4 december 12:00"')
+    await advance_to(tea, 4, 11)
     assert all(tea.list_times("ben", f"Question {number}?") == ["Thu 3 09:00"] for number in range(polls))
     assert len(tea.list_messages("ben")) == messages
 
 
-async def test_more_action_items_than_the_inbox_shows_are_all_announced(tea: MixedWorld) -> None:
+async def test_more_action_items_than_the_inbox_shows_are_all_announced(tea: ChatAndEmailWorld) -> None:
     for number in range(12):
-        await tea.says("ana", f'/action add "Task {number}" who:@ben due:"18 december"')
-    await until(tea, 18)
+        await tea.send("ana", f'/action add "Task {number}" who:@ben due:"18 december"')
+    await advance_to(tea, 18)
     for number in range(12):
         assert tea.list_times("ben", f"Task {number}.") == ["Wed 2 09:00", "Thu 17 09:00"]
 
 
-async def test_a_poll_of_a_day_or_less_has_no_reminder_and_the_guide_says_so(tea: MixedWorld) -> None:
-    await tea.says("ana", '/poll open "Adopt?" closes:"tomorrow 10:00"')
-    await tea.says("ben", "/settings at:7:00")  # This makes the planner run for Ben.
-    await until(tea, 3)
+async def test_a_poll_of_a_day_or_less_has_no_reminder_and_the_guide_says_so(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll open "Adopt?" closes:"tomorrow 10:00"')
+    await tea.send("ben", "/settings at:7:00")  # This makes the planner run for Ben.
+    await advance_to(tea, 3)
     assert tea.list_messages("ben", "Adopt?") == []
     for guide in ("facilitator.md", "missing-reminder.md"):
         assert "open for a day or less" in (GUIDES / guide).read_text(encoding="utf-8")
 
 
-async def test_a_change_of_settings_moves_a_held_reminder(tea: MixedWorld) -> None:
-    await tea.says("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
-    await tea.says("ben", "/settings at:7:00")
-    await tea.says("ana", '/settings zone:"Asia/Tokyo"')
-    await until(tea, 4)
+async def test_a_change_of_settings_moves_a_held_reminder(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
+    await tea.send("ben", "/settings at:7:00")
+    await tea.send("ana", '/settings zone:"Asia/Tokyo"')
+    await advance_to(tea, 4)
     assert (tea.list_times("ben", "Adopt?"), tea.list_times("ana", "Adopt?")) == (
         ["Thu 3 07:00"],
         ["Thu 3 00:00"],
     )
 
 
-async def test_a_new_deadline_gets_a_new_reminder(tea: MixedWorld) -> None:
-    await tea.says("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
-    await until(tea, 10, 12)
-    await tea.says("ana", '/poll extend P-1 until:"12 december 12:00" reason:"More time"')
-    await until(tea, 12, 11)
+async def test_a_new_deadline_gets_a_new_reminder(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
+    await advance_to(tea, 10, 12)
+    await tea.send("ana", '/poll extend P-1 until:"12 december 12:00" reason:"More time"')
+    await advance_to(tea, 12, 11)
     assert tea.list_times("ben", "Adopt?") == ["Thu 10 09:00", "Fri 11 09:00"]
 
 
-async def test_what_is_held_for_an_absence_is_planned_again_on_an_early_return(tea: MixedWorld) -> None:
-    await tea.says("ben", '/away until:"20 december"')
-    await tea.says("ana", '/action add "Draft" who:@ben due:"11 december"')
-    await until(tea, 7, 15)
+async def test_notifications_held_for_an_absence_are_replanned_on_early_return(
+    tea: ChatAndEmailWorld,
+) -> None:
+    await tea.send("ben", '/away until:"20 december"')
+    await tea.send("ana", '/action add "Draft" who:@ben due:"11 december"')
+    await advance_to(tea, 7, 15)
     assert await read_outcomes(tea, "ben", "A-1") == [("new", "held", "away")]
-    await tea.says("ben", "/member back")
-    await until(tea, 11)
+    await tea.send("ben", "/member back")
+    await advance_to(tea, 11)
     assert tea.list_times("ben", "Draft") == ["Tue 8 09:00", "Thu 10 09:00"]
 
 
-async def test_somebody_who_takes_their_vote_back_is_reminded(tea: MixedWorld) -> None:
-    await tea.says("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
-    await tea.says("ben", "/poll vote P-1 yes")
-    await until(tea, 8)
-    await tea.says("ben", "/poll vote P-1 withdraw")
-    await until(tea, 11)
+async def test_member_who_withdraws_a_vote_is_reminded(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
+    await tea.send("ben", "/poll vote P-1 yes")
+    await advance_to(tea, 8)
+    await tea.send("ben", "/poll vote P-1 withdraw")
+    await advance_to(tea, 11)
     assert tea.list_times("ben", "Adopt?") == ["Thu 10 09:00"]
 
 
-async def test_asking_about_an_action_item_reaches_its_assignee_but_not_at_night(tea: MixedWorld) -> None:
-    await tea.says("ben", '/action add "Draft" due:"28 december"')
-    await until(tea, 2, 23)
-    await tea.says("ana", "/action remind A-1")
-    await tea.says("ben", '/settings quiet:"sunday"')  # Replanning must not reduce the urgency.
-    await until(tea, 3, 15)
-    await tea.says("ana", "/action remind A-1")
-    await until(tea, 5)
+async def test_manual_action_item_reminder_reaches_the_assignee_but_not_at_night(
+    tea: ChatAndEmailWorld,
+) -> None:
+    await tea.send("ben", '/action add "Draft" due:"28 december"')
+    await advance_to(tea, 2, 23)
+    await tea.send("ana", "/action remind A-1")
+    await tea.send("ben", '/settings quiet:"sunday"')  # Replanning must not reduce the urgency.
+    await advance_to(tea, 3, 15)
+    await tea.send("ana", "/action remind A-1")
+    await advance_to(tea, 5)
     assert tea.list_times("ben", "Draft") == ["Thu 3 09:00", "Fri 4 09:00"]
 
 
-async def test_repeated_changes_before_a_deadline_cause_one_message_an_hour(tea: MixedWorld) -> None:
-    await tea.says("ana", '/meet "Sync" "1 december 17:00"')
+async def test_repeated_changes_before_a_deadline_cause_one_message_an_hour(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/meet "Sync" "1 december 17:00"')
     for minute in range(1, 6):
-        await tea.says("ana", f'/meeting move M-1 "1 december 17:0{minute}"')
-        await tea.world.passes(minutes=5)
-    await until(tea, 1, 16)
+        await tea.send("ana", f'/meeting move M-1 "1 december 17:0{minute}"')
+        await tea.world.advance(minutes=5)
+    await advance_to(tea, 1, 16)
     assert tea.list_times("ben", "Sync") == ["Tue 1 10:00", "Tue 1 11:00"]
     assert "17:05" in tea.list_messages("ben", "Sync")[-1].text
 
 
-async def test_an_action_item_is_announced_after_long_downtime(tea: MixedWorld) -> None:
-    await tea.says("ana", '/action add "Draft" who:@ben')
-    await tea.switch_off(timedelta(days=13))
-    await until(tea, 28)
+async def test_an_action_item_is_announced_after_long_downtime(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/action add "Draft" who:@ben')
+    await tea.simulate_downtime(timedelta(days=13))
+    await advance_to(tea, 28)
     assert tea.list_times("ben", "Draft") == ["Mon 14 10:00"]
 
 
@@ -315,35 +321,35 @@ async def test_an_action_item_is_announced_after_long_downtime(tea: MixedWorld) 
     ],
 )
 async def test_a_change_of_settings_loses_no_announcement(
-    tea: MixedWorld, before: str, day: int, after: str
+    tea: ChatAndEmailWorld, before: str, day: int, after: str
 ) -> None:
-    await tea.says("ben", f"/settings {before}")
-    await tea.says("ana", '/action add "Draft" who:@ben')
-    await until(tea, day, 10)
-    await tea.says("ben", f"/settings {after}")
-    await until(tea, 28)
+    await tea.send("ben", f"/settings {before}")
+    await tea.send("ana", '/action add "Draft" who:@ben')
+    await advance_to(tea, day, 10)
+    await tea.send("ben", f"/settings {after}")
+    await advance_to(tea, 28)
     assert tea.list_times("ben", "Draft") == ["Fri 11 09:00"]
 
 
-async def test_the_confirmation_of_an_action_item_names_an_absent_assignee(tea: MixedWorld) -> None:
-    await tea.says("ben", '/away until:"20 december"')
+async def test_the_confirmation_of_an_action_item_names_an_absent_assignee(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", '/away until:"20 december"')
     for line in ('/action add "Draft" who:@ben due:"11 december"', "/action remind A-1"):
-        assert "ben is away until Sun 20 Dec." in (await tea.says("ana", line)).text
+        assert "ben is away until Sun 20 Dec." in (await tea.send("ana", line)).text
 
 
-async def test_suspended_action_items_are_chased_only_after_they_are_kept(tea: MixedWorld) -> None:
+async def test_suspended_action_items_get_reminders_only_after_being_kept(tea: ChatAndEmailWorld) -> None:
     for question in ("Old?", "New?"):
         await pass_poll(tea, question)
-    await tea.says("ana", '/action add "Draft" who:@ben due:"4 december" poll:P-1')
-    await tea.says("ana", '/action add "Report" who:@ben due:"25 december" poll:P-1')
-    await until(tea, 2, 12)
-    await tea.says("ana", "/decision supersede D-1 D-2")
-    await until(tea, 18, 12)
+    await tea.send("ana", '/action add "Draft" who:@ben due:"4 december" poll:P-1')
+    await tea.send("ana", '/action add "Report" who:@ben due:"25 december" poll:P-1')
+    await advance_to(tea, 2, 12)
+    await tea.send("ana", "/decision supersede D-1 D-2")
+    await advance_to(tea, 18, 12)
     assert tea.list_times("ana", "2 open action items") == ["Thu 3 09:00"]
-    rejected = await tea.tries("ana", "/action remind A-1")
+    rejected = await tea.try_send("ana", "/action remind A-1")
     assert (rejected.ok, "suspended" in rejected.text) == (False, True)
-    await tea.says("ana", "/decision actions D-1 keep")
-    await until(tea, 29)
+    await tea.send("ana", "/decision actions D-1 keep")
+    await advance_to(tea, 29)
     assert tea.list_times("ben", "Draft") == ["Wed 2 09:00", "Mon 21 09:00", "Mon 28 09:00"]
     assert tea.list_times("ben", "Report") == ["Wed 2 09:00", "Thu 24 09:00", "Mon 28 09:00"]
 
@@ -351,24 +357,24 @@ async def test_suspended_action_items_are_chased_only_after_they_are_kept(tea: M
 # Offices
 
 
-async def test_a_nominee_is_asked_at_once_and_reminded_until_they_answer(tea: MixedWorld) -> None:
-    await tea.says("cleo", '/member join "government"')
+async def test_a_nominee_is_asked_at_once_and_reminded_until_they_answer(tea: ChatAndEmailWorld) -> None:
+    await tea.send("cleo", '/member join "government"')
     await tea.invite("ana", "eve")
-    await tea.says("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
+    await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
     for name in ("cleo", "eve"):
-        assert "no private message" not in (await tea.says("ben", f"/election nominate @{name}")).text
-    await until(tea, 7)
-    await tea.says("cleo", "/election withdraw P-1")
-    await until(tea, 14)
+        assert "no private message" not in (await tea.send("ben", f"/election nominate @{name}")).text
+    await advance_to(tea, 7)
+    await tea.send("cleo", "/election withdraw P-1")
+    await advance_to(tea, 14)
     assert tea.list_times("cleo", "nominated you") == ["Tue 1 10:00"]
     assert tea.list_times("eve", "nominated you") == ["Tue 1 10:00", "Thu 10 09:00"]
 
 
 @pytest.mark.parametrize("line", ["/settings messages:channel", '/away until:"20 december"'])
-async def test_a_nominator_is_told_if_the_nominee_gets_no_message(tea: MixedWorld, line: str) -> None:
-    await tea.says("ben", line)
-    await tea.says("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
-    assert "ben gets no private message" in (await tea.says("ana", "/election nominate @ben")).text
+async def test_a_nominator_is_told_if_the_nominee_gets_no_message(tea: ChatAndEmailWorld, line: str) -> None:
+    await tea.send("ben", line)
+    await tea.send("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
+    assert "ben gets no private message" in (await tea.send("ana", "/election nominate @ben")).text
 
 
 @pytest.mark.parametrize(
@@ -376,69 +382,71 @@ async def test_a_nominator_is_told_if_the_nominee_gets_no_message(tea: MixedWorl
     [("2028-12-31", "Thu 24 Dec", "Wed 23 09:00"), ("2026-12-18", "Fri 18 Dec", "Thu 17 09:00")],
 )
 async def test_the_offer_of_a_vacant_seat_has_a_reminder(
-    tea: MixedWorld, term_end: str, deadline: str, reminder: str
+    tea: ChatAndEmailWorld, term_end: str, deadline: str, reminder: str
 ) -> None:
-    await tea.says("cleo", '/member join "government"')
-    await tea.says("ana", f'/election open "Who?" facilitator until:{term_end} closes:"in 2 days"')
+    await tea.send("cleo", '/member join "government"')
+    await tea.send("ana", f'/election open "Who?" facilitator until:{term_end} closes:"in 2 days"')
     for name in ("ben", "cleo"):
-        await tea.says(name, '/election stand P-1 "I stand."')
-    await until(tea, 3, 12)
+        await tea.send(name, '/election stand P-1 "I stand."')
+    await advance_to(tea, 3, 12)
     for name in ("ana", "ben", "cleo"):
-        await tea.says(name, '/poll vote P-2 "ben > cleo"')
-    await until(tea, 10, 12)
-    await tea.says("ben", "/member resign")
-    await until(tea, 31)
+        await tea.send(name, '/poll vote P-2 "ben > cleo"')
+    await advance_to(tea, 10, 12)
+    await tea.send("ben", "/member resign")
+    await advance_to(tea, 31)
     assert tea.list_times("cleo", f"Answer by {deadline}") == ["Fri 11 09:00", reminder]
 
 
-async def test_a_recall_is_announced_at_once_to_its_parties_and_to_excluded_voters(tea: MixedWorld) -> None:
+async def test_a_recall_is_announced_at_once_to_its_parties_and_to_excluded_voters(
+    tea: ChatAndEmailWorld,
+) -> None:
     for name in ("cleo", "dan", "fay"):
-        await tea.says(name, '/member join "government"')
-    await until(tea, 21, 10)
-    await tea.says("ana", "/member role @dan observer")
-    await tea.says("ben", "/member replace @ana by:@cleo")
-    await until(tea, 27)
+        await tea.send(name, '/member join "government"')
+    await advance_to(tea, 21, 10)
+    await tea.send("ana", "/member role @dan observer")
+    await tea.send("ben", "/member replace @ana by:@cleo")
+    await advance_to(tea, 27)
     for name in ("ana", "cleo", "dan"):
         assert tea.list_times(name, "Shall cleo") == ["Mon 21 10:00", "Fri 25 09:00"]
     assert tea.list_times("fay", "Shall cleo") == ["Fri 25 09:00"]
 
 
-async def test_an_office_holder_without_a_vote_is_told_of_their_recall(tea: MixedWorld) -> None:
-    await tea.says("zoe", '/member join "government"')
-    await tea.says("ana", "/member role @zoe coordinator vote:no")
-    await until(tea, 21, 10)
-    await tea.says("ben", "/member replace @zoe")
-    await until(tea, 27)
+async def test_non_voting_office_holder_is_notified_of_their_recall(tea: ChatAndEmailWorld) -> None:
+    await tea.send("zoe", '/member join "government"')
+    await tea.send("ana", "/member role @zoe coordinator vote:no")
+    await advance_to(tea, 21, 10)
+    await tea.send("ben", "/member replace @zoe")
+    await advance_to(tea, 27)
     assert tea.list_times("zoe", "Shall ben coordinate instead of zoe?") == ["Mon 21 10:00"]
 
 
 # Digests
 
 
-async def test_the_digest_is_a_message_of_its_own_at_its_time(tea: MixedWorld) -> None:
-    await tea.says("ana", "/settings at:7:00")
-    await tea.says("ana", '/poll open "Adopt?" closes:"8 december 12:00"')
-    await until(tea, 8)
+async def test_digest_is_sent_separately_at_its_scheduled_time(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", "/settings at:7:00")
+    await tea.send("ana", '/poll open "Adopt?" closes:"8 december 12:00"')
+    await advance_to(tea, 8)
     assert tea.list_times("ana", "Adopt?") == ["Mon 7 07:00", "Mon 7 09:00"]
     (digest,) = tea.list_messages("ana", "Your week in Tea")
-    assert (digest.at, digest.is_silent) == (december(7, 9), False)
+    assert (digest.received_at, digest.is_silent) == (december(7, 9), False)
 
 
-async def test_the_digest_comes_during_an_absence(tea: MixedWorld) -> None:
-    await until(tea, 3, 10)
+async def test_digest_is_sent_during_an_absence(tea: ChatAndEmailWorld) -> None:
+    await advance_to(tea, 3, 10)
     await pass_poll(tea, "Adopt?")
-    await until(tea, 5, 10)
-    await tea.says("ana", '/away until:"8 december"')
-    await until(tea, 22)
+    await advance_to(tea, 5, 10)
+    await tea.send("ana", '/away until:"8 december"')
+    await advance_to(tea, 22)
     assert tea.list_times("ana", "Adopt? Passed.") == ["Mon 7 09:00"]
 
 
 @pytest.mark.parametrize("count", [4, 12])
-async def test_the_digest_names_up_to_ten_decisions_before_all_else(tea: MixedWorld, count: int) -> None:
-    await tea.says("ana", '/poll open "Still open?" closes:"8 december 12:00"')
+async def test_digest_lists_up_to_ten_decisions_first(tea: ChatAndEmailWorld, count: int) -> None:
+    await tea.send("ana", '/poll open "Still open?" closes:"8 december 12:00"')
     for number in range(count):
         await pass_poll(tea, f"Question {number}?")
-    await until(tea, 8)
+    await advance_to(tea, 8)
     (digest,) = tea.list_messages("ana", "Your week in Tea")
     _, label, *decisions = digest.text.splitlines()[: 2 + min(count, 10)]
     assert label == "Decided"
@@ -448,27 +456,27 @@ async def test_the_digest_names_up_to_ten_decisions_before_all_else(tea: MixedWo
     assert ("and 2 more" in digest.text) == ("All decisions" in digest.text) == (count == 12)
 
 
-async def test_the_digest_names_more_than_three_polls_without_a_result(tea: MixedWorld) -> None:
+async def test_the_digest_names_more_than_three_polls_without_a_result(tea: ChatAndEmailWorld) -> None:
     for number in range(5):
-        await tea.says("ana", f'/poll open "Question {number}?" closes:"4 december 12:00"')
-    await until(tea, 8)
+        await tea.send("ana", f'/poll open "Question {number}?" closes:"4 december 12:00"')
+    await advance_to(tea, 8)
     assert tea.list_messages("ana", "Your week in Tea")[0].text.count("No result.") == 5
 
 
-async def test_results_at_the_instant_of_a_digest_are_each_in_one(tea: MixedWorld) -> None:
-    await tea.says("ana", '/poll open "Just before?" closes:"7 december 9:00"')
-    await until(tea, 7, 9)
+async def test_result_at_the_digest_time_appears_in_exactly_one_digest(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/poll open "Just before?" closes:"7 december 9:00"')
+    await advance_to(tea, 7, 9)
     await pass_poll(tea, "Just after?")
-    await until(tea, 22)
+    await advance_to(tea, 22)
     assert tea.list_times("ana", "Just before? No result.") == ["Mon 7 09:00"]
     assert tea.list_times("ana", "Just after? Passed.") == ["Mon 14 09:00"]
 
 
-async def test_periods_follow_each_other_across_silent_weeks(tea: MixedWorld) -> None:
+async def test_digest_periods_are_contiguous_across_empty_weeks(tea: ChatAndEmailWorld) -> None:
     await pass_poll(tea, "First?")
-    await until(tea, 16)
+    await advance_to(tea, 16)
     await pass_poll(tea, "Second?")
-    await until(tea, 22)
+    await advance_to(tea, 22)
     first, second = (message.text for message in tea.list_messages("ana", "Period:"))
     assert "Period: Tue 1 Dec to Mon 7 Dec." in first
     assert "Period: Mon 7 Dec to Mon 21 Dec." in second
@@ -479,50 +487,50 @@ async def test_periods_follow_each_other_across_silent_weeks(tea: MixedWorld) ->
     ]
 
 
-async def test_a_digest_with_results_of_several_weeks_is_not_called_a_week(tea: MixedWorld) -> None:
+async def test_a_digest_with_results_of_several_weeks_is_not_called_a_week(tea: ChatAndEmailWorld) -> None:
     await pass_poll(tea, "Adopt?")
-    await tea.switch_off(december(23, 12) - tea.now)
+    await tea.simulate_downtime(december(23, 12) - tea.now)
     (digest,) = tea.list_messages("ana", "Adopt? Passed.")
     assert digest.text.startswith("Digest for Tea")
     assert "Period: Tue 1 Dec to Wed 23 Dec." in digest.text
     assert await read_digest_outcomes(tea, "ana") == [("sent", "downtime")]
 
 
-async def test_a_monthly_digest_does_not_say_week(tea: MixedWorld) -> None:
-    result = await tea.says("ana", '/digest schedule "FREQ=MONTHLY;BYMONTHDAY=7;BYHOUR=9;BYMINUTE=0"')
+async def test_a_monthly_digest_does_not_say_week(tea: ChatAndEmailWorld) -> None:
+    result = await tea.send("ana", '/digest schedule "FREQ=MONTHLY;BYMONTHDAY=7;BYHOUR=9;BYMINUTE=0"')
     assert "Time zone: UTC. Next digest: Mon 7 Dec, 09:00" in result.text
     await pass_poll(tea, "Adopt?")
-    await until(tea, 8)
+    await advance_to(tea, 8)
     (digest,) = tea.list_messages("ana", "Adopt? Passed.")
-    for text in (digest.text, digest.subject, (await tea.says("ana", "/digest now")).text):
+    for text in (digest.text, digest.subject, (await tea.send("ana", "/digest now")).text):
         assert "week" not in text.lower()
 
 
-async def test_no_digest_goes_to_somebody_who_takes_no_private_messages(tea: MixedWorld) -> None:
-    await tea.says("ana", "/settings messages:channel")
-    assert "It will not reach ana" in (await tea.says("ana", '/digest schedule "every friday 9:00"')).text
+async def test_digest_is_not_sent_to_a_member_who_disabled_direct_messages(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", "/settings messages:channel")
+    assert "It will not reach ana" in (await tea.send("ana", '/digest schedule "every friday 9:00"')).text
     await pass_poll(tea, "Adopt?")
-    await until(tea, 5)
+    await advance_to(tea, 5)
     assert tea.list_messages("ana") == []
     assert await read_digest_outcomes(tea, "ana") == [("dropped", "opted_out")]
 
 
-async def test_the_digest_follows_a_new_time_zone_of_the_group(tea: MixedWorld) -> None:
+async def test_the_digest_follows_a_new_time_zone_of_the_group(tea: ChatAndEmailWorld) -> None:
     await pass_poll(tea, "Adopt?")
-    await tea.says("ana", '/group set zone:"Africa/Nairobi"')
-    await until(tea, 8)
+    await tea.send("ana", '/group set zone:"Africa/Nairobi"')
+    await advance_to(tea, 8)
     assert tea.list_times("ana", "Your week in Tea") == ["Mon 7 06:00"]
 
 
 # Email members
 
 
-async def test_a_question_on_saturday_is_emailed_within_a_day(tea: MixedWorld) -> None:
+async def test_poll_opened_on_saturday_is_emailed_within_a_day(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
-    await until(tea, 5, 10)
-    await tea.says("ana", '/poll open "Adopt?" closes:"18 december 12:00"')
-    await tea.says("ana", '/action add "Draft" who:@ben')
-    await until(tea, 7, 8)
+    await advance_to(tea, 5, 10)
+    await tea.send("ana", '/poll open "Adopt?" closes:"18 december 12:00"')
+    await tea.send("ana", '/action add "Draft" who:@ben')
+    await advance_to(tea, 7, 8)
     assert tea.list_times("eve", "Adopt?") == ["Sun 6 09:00"]
     assert tea.list_times("ben", "Draft") == []
 
@@ -537,128 +545,132 @@ async def test_a_question_on_saturday_is_emailed_within_a_day(tea: MixedWorld) -
     ],
 )
 async def test_the_weekly_digest_is_emailed_at_the_readers_hour(
-    tea: MixedWorld, settings: str, times: list[str]
+    tea: ChatAndEmailWorld, settings: str, times: list[str]
 ) -> None:
     await tea.invite("ana", "eve")
-    await tea.says("eve", f"/settings {settings}")
-    await tea.says("ana", '/poll open "Adopt?" closes:"10 december 12:00"')
-    await until(tea, 22)
+    await tea.send("eve", f"/settings {settings}")
+    await tea.send("ana", '/poll open "Adopt?" closes:"10 december 12:00"')
+    await advance_to(tea, 22)
     assert tea.list_times("eve", "This week") == times
 
 
-async def test_the_first_weekly_digest_covers_those_missed_during_an_absence(tea: MixedWorld) -> None:
+async def test_the_first_weekly_digest_covers_those_missed_during_an_absence(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
-    await tea.says("eve", '/away until:"20 december"')
-    await until(tea, 2)
+    await tea.send("eve", '/away until:"20 december"')
+    await advance_to(tea, 2)
     await pass_poll(tea, "Adopt?")
-    await until(tea, 29)
+    await advance_to(tea, 29)
     (digest,) = tea.list_messages("eve", "Adopt?")
     assert "Period: Tue 1 Dec to Mon 21 Dec." in digest.text
 
 
-async def test_an_earlier_email_on_monday_does_not_move_the_weekly_digest(tea: MixedWorld) -> None:
+async def test_an_earlier_email_on_monday_does_not_move_the_weekly_digest(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
-    await until(tea, 7, 7)
-    await tea.says("ana", '/poll open "Adopt?" closes:"7 december 10:00"')
-    await until(tea, 9)
+    await advance_to(tea, 7, 7)
+    await tea.send("ana", '/poll open "Adopt?" closes:"7 december 10:00"')
+    await advance_to(tea, 9)
     assert tea.list_times("eve", "Adopt? Closes")[0] == "Mon 7 07:00"
     assert tea.list_times("eve", "This week") == ["Mon 7 09:00"]
 
 
-async def test_a_poll_after_a_silent_week_causes_no_late_weekly_digest(tea: MixedWorld) -> None:
+async def test_a_poll_after_a_silent_week_causes_no_late_weekly_digest(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
-    await until(tea, 7, 15)
-    await tea.says("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
-    await until(tea, 10)
+    await advance_to(tea, 7, 15)
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
+    await advance_to(tea, 10)
     assert tea.list_times("eve", "Adopt?") == ["Tue 8 09:00"]
     assert tea.list_times("eve", "This week") == []
 
 
-async def test_confirmations_name_the_members_who_get_no_email(tea: MixedWorld) -> None:
+async def test_confirmations_name_the_members_who_get_no_email(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
     await tea.invite("ana", "fay", accepts=False)
     await tea.invite("ana", "gus")
-    await tea.says("gus", "/settings messages:channel")
+    await tea.send("gus", "/settings messages:channel")
     for line in ('/poll open "Adopt?" closes:"in 5 days"', '/meet "Sync" "14 december 9:30"'):
-        assert "No e-mail about this goes to fay and gus." in (await tea.says("ana", line)).text
-    assert "gus sees it in the inbox." in (await tea.says("ana", '/action add "Draft" who:@gus')).text
+        assert "No e-mail about this goes to fay and gus." in (await tea.send("ana", line)).text
+    assert "gus sees it in the inbox." in (await tea.send("ana", '/action add "Draft" who:@gus')).text
 
 
-async def test_somebody_who_accepts_late_is_still_reminded(tea: MixedWorld) -> None:
+async def test_member_who_accepts_an_invitation_late_is_still_reminded(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve", accepts=False)
-    await tea.says("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
-    await until(tea, 4, 15)
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
+    await advance_to(tea, 4, 15)
     await tea.accept("eve")
-    await until(tea, 11)
+    await advance_to(tea, 11)
     announcement, weekly_digest, reminder = "Sat 5 09:00", "Mon 7 09:00", "Thu 10 09:00"
     assert tea.list_times("eve", "Adopt?") == [announcement, weekly_digest, reminder]
 
 
-async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: MixedWorld) -> None:
+async def test_a_rotation_leaves_out_people_who_cannot_be_reached(tea: ChatAndEmailWorld) -> None:
     for name in ("eve", "gus", "hal"):
         await tea.invite("ana", name)
     await tea.invite("ana", "fay", accepts=False)
-    await tea.says("gus", "/settings messages:channel")
-    tea.mail.fails(refuse(DeliveryFailure.CLOSED), channel=f"@{tea.email_accounts['hal'].user}")
-    await tea.says("hal", '/remind "Agenda" tomorrow')
-    await until(tea, 3)
-    await tea.says("ana", '/rota create "facilitator" "every monday 9:00"')
-    order = (await tea.says("ana", "/rota show")).text
+    await tea.send("gus", "/settings messages:channel")
+    tea.email.queue_failures(
+        make_permanent_error(DeliveryFailure.RECIPIENT_REFUSED), channel=f"@{tea.email_accounts['hal'].user}"
+    )
+    await tea.send("hal", '/remind "Agenda" tomorrow')
+    await advance_to(tea, 3)
+    await tea.send("ana", '/rota create "facilitator" "every monday 9:00"')
+    order = (await tea.send("ana", "/rota show")).text
     assert [name in order for name in ("eve", "fay", "gus", "hal")] == [True, False, False, False], order
 
 
 # Failures
 
 
-async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: MixedWorld) -> None:
-    tea.chat.fails(refuse(DeliveryFailure.CLOSED), channel="@ben")
-    await tea.says("ben", '/remind "Agenda" wednesday')
-    await tea.says("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
-    await until(tea, 3, 10)
+async def test_a_blocked_reminder_is_logged_and_kept_in_the_inbox(tea: ChatAndEmailWorld) -> None:
+    tea.chat.queue_failures(make_permanent_error(DeliveryFailure.RECIPIENT_REFUSED), channel="@ben")
+    await tea.send("ben", '/remind "Agenda" wednesday')
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
+    await advance_to(tea, 3, 10)
     assert await read_outcomes(tea, "ben") == [
         ("requested", "failed", "blocked"),
         ("reminder", "dropped", "blocked"),
     ]
-    assert "Reminder: Agenda" in (await tea.says("ben", "/inbox")).text
-    assert "I cannot send you private messages" in (await tea.says("ben", '/remind "Slides" monday')).text
-    await tea.says("ben", "/settings messages:daily")
-    await until(tea, 4, 11)
+    assert "Reminder: Agenda" in (await tea.send("ben", "/inbox")).text
+    assert "I cannot send you private messages" in (await tea.send("ben", '/remind "Slides" monday')).text
+    await tea.send("ben", "/settings messages:daily")
+    await advance_to(tea, 4, 11)
     assert tea.list_times("ben", "Adopt?") == ["Fri 4 09:00"], "what he missed is planned again"
 
 
-async def test_a_bounced_address_is_logged(tea: MixedWorld) -> None:
+async def test_a_bounced_address_is_logged(tea: ChatAndEmailWorld) -> None:
     await tea.invite("ana", "eve")
-    tea.mail.fails(refuse(DeliveryFailure.CLOSED), channel=f"@{tea.email_accounts['eve'].user}")
-    await tea.says("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
-    await until(tea, 11)
+    tea.email.queue_failures(
+        make_permanent_error(DeliveryFailure.RECIPIENT_REFUSED), channel=f"@{tea.email_accounts['eve'].user}"
+    )
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
+    await advance_to(tea, 11)
     assert await read_outcomes(tea, "eve", "P-1") == [
         ("new", "failed", "bounced"),
         ("reminder", "dropped", "bounced"),
     ]
 
 
-async def test_the_removal_of_the_bot_does_not_count_as_a_refusal(tea: MixedWorld) -> None:
-    tea.chat.fails(refuse(DeliveryFailure.NO_SHARED_SERVER), channel="@ben")
-    await tea.says("ana", '/action add "Draft" who:@ben')
-    await until(tea, 8)
+async def test_removing_the_bot_does_not_count_as_blocking_it(tea: ChatAndEmailWorld) -> None:
+    tea.chat.queue_failures(make_permanent_error(DeliveryFailure.NO_SHARED_SERVER), channel="@ben")
+    await tea.send("ana", '/action add "Draft" who:@ben')
+    await advance_to(tea, 8)
     assert await read_outcomes(tea, "ben") == [
         ("new", "failed", "no_shared_server"),
         ("new", "sent", "next_message"),
     ]
-    assert "I cannot message you" not in (await tea.says("ben", "/inbox")).text
+    assert "I cannot message you" not in (await tea.send("ben", "/inbox")).text
 
 
-async def test_nothing_is_lost_or_repeated_when_a_platform_is_down_for_days(tea: MixedWorld) -> None:
-    await tea.says("ana", '/action add "Draft" who:@ben')
-    await tea.says("ana", '/poll open "Too late?" closes:"3 december 12:00"')
-    await tea.says("ana", '/poll open "In time?" closes:"5 december 12:00"')
-    await tea.says("ben", '/remind "Agenda" wednesday')
-    await tea.says("ben", '/remind "Report" wednesday to:group')
-    tea.chat.down = away()
-    await until(tea, 4, 14)
+async def test_nothing_is_lost_or_repeated_when_a_platform_is_down_for_days(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/action add "Draft" who:@ben')
+    await tea.send("ana", '/poll open "Too late?" closes:"3 december 12:00"')
+    await tea.send("ana", '/poll open "In time?" closes:"5 december 12:00"')
+    await tea.send("ben", '/remind "Agenda" wednesday')
+    await tea.send("ben", '/remind "Report" wednesday to:group')
+    tea.chat.outage = make_outage_error()
+    await advance_to(tea, 4, 14)
     assert {state for _, state, _ in await read_outcomes(tea, "ben")} == {"queued"}
-    tea.chat.down = None
-    await until(tea, 5)
+    tea.chat.outage = None
+    await advance_to(tea, 5)
     counts = [len(tea.list_messages("ben", text)) for text in ("Draft", "Agenda", "In time?", "Too late?")]
     assert counts == [1, 1, 1, 0]
     assert not any(message.is_silent for message in tea.list_messages("ben"))
@@ -668,16 +680,16 @@ async def test_nothing_is_lost_or_repeated_when_a_platform_is_down_for_days(tea:
     assert outcomes == dict.fromkeys(("A-1", "P-2", "N-1", "N-2"), ("sent", "outage"))
 
 
-async def test_after_downtime_that_ends_at_night_only_requested_messages_come_at_once(
-    tea: MixedWorld,
+async def test_only_requested_messages_are_sent_when_downtime_ends_at_night(
+    tea: ChatAndEmailWorld,
 ) -> None:
-    await tea.says("ben", "/settings messages:weekly")
-    await tea.says("ana", '/action add "Draft" who:@ben')
-    await tea.says("ana", '/poll open "Missed?" closes:"7 december 20:00"')
-    await tea.says("ben", '/remind "Agenda" saturday')
-    await until(tea, 4)
-    await tea.switch_off(december(8, 2) - tea.now)
-    await until(tea, 9)
+    await tea.send("ben", "/settings messages:weekly")
+    await tea.send("ana", '/action add "Draft" who:@ben')
+    await tea.send("ana", '/poll open "Missed?" closes:"7 december 20:00"')
+    await tea.send("ben", '/remind "Agenda" saturday')
+    await advance_to(tea, 4)
+    await tea.simulate_downtime(december(8, 2) - tea.now)
+    await advance_to(tea, 9)
     assert (tea.list_times("ben", "Agenda"), tea.list_times("ben", "Draft")) == (
         ["Tue 8 02:00"],
         ["Tue 8 09:00"],
@@ -690,47 +702,49 @@ async def test_after_downtime_that_ends_at_night_only_requested_messages_come_at
     }
 
 
-async def test_the_log_names_the_outage_if_somebody_votes_before_a_delayed_reminder(tea: MixedWorld) -> None:
-    await tea.says("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
-    await until(tea, 10, 8)
-    tea.chat.down = away()
-    await until(tea, 10, 15)
-    await tea.says("ben", "/poll vote P-1 yes")
-    tea.chat.down = None
-    await until(tea, 11)
+async def test_the_log_names_the_outage_if_somebody_votes_before_a_delayed_reminder(
+    tea: ChatAndEmailWorld,
+) -> None:
+    await tea.send("ana", '/poll open "Adopt?" closes:"11 december 12:00"')
+    await advance_to(tea, 10, 8)
+    tea.chat.outage = make_outage_error()
+    await advance_to(tea, 10, 15)
+    await tea.send("ben", "/poll vote P-1 yes")
+    tea.chat.outage = None
+    await advance_to(tea, 11)
     assert await read_outcomes(tea, "ben", "P-1") == [("reminder", "dropped", "outage")]
 
 
-async def test_a_kill_between_planning_and_sending_loses_nothing(tea: MixedWorld) -> None:
-    await tea.says("ana", '/action add "Draft" who:@ben')
-    await tea.says("ben", '/remind "Agenda" wednesday')
-    tea.world.stage.clock.move_to(december(2, 9))
-    await tea.world.app.scheduler.run_due_timers()
-    await tea.switch_off(timedelta(minutes=1))
-    await until(tea, 8)
+async def test_crash_between_planning_and_sending_loses_nothing(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ana", '/action add "Draft" who:@ben')
+    await tea.send("ben", '/remind "Agenda" wednesday')
+    tea.world.simulation.clock.advance_to(december(2, 9))
+    await tea.world.app.scheduler.run_due_jobs()
+    await tea.simulate_downtime(timedelta(minutes=1))
+    await advance_to(tea, 8)
     assert tea.list_times("ben", "Draft") == tea.list_times("ben", "Agenda") == ["Wed 2 09:01"]
 
 
 async def test_two_instances_send_each_notification_once(postgres_url: str) -> None:
-    async with open_mixed_world(postgres_url, december(1, 10)) as tea:
+    async with open_chat_and_email_world(postgres_url, december(1, 10)) as tea:
         await tea.create_group("ana", "Tea")
         names = [f"member{number}" for number in range(12)]
         for name in names:
-            await tea.says(name, '/member join "civil society"')
-            await tea.says(name, '/remind "Agenda" monday')
-        await tea.says("ana", '/poll open "Adopt?" closes:"8 december 12:00"')
-        await until(tea, 7, 8)
+            await tea.send(name, '/member join "civil society"')
+            await tea.send(name, '/remind "Agenda" monday')
+        await tea.send("ana", '/poll open "Adopt?" closes:"8 december 12:00"')
+        await advance_to(tea, 7, 8)
 
         def wake_again(tx: UnitOfWork) -> None:
             for second in range(1, 4):
                 delivery_log.wake_members(tx, 1, december(7, 9) + timedelta(seconds=second))
 
         await tea.world.app.store.write(wake_again)
-        other = tea.build(postgres_url, {"console": tea.chat}, tea.world.stage.clock)
-        tea.world.stage.clock.move_to(december(7, 9, 1))
+        other = tea.build_app(postgres_url, {"console": tea.chat}, tea.world.simulation.clock)
+        tea.world.simulation.clock.advance_to(december(7, 9, 1))
         await asyncio.gather(other.scheduler.run_pending(), tea.world.app.scheduler.run_pending())
         await other.close()
-        await until(tea, 8)
+        await advance_to(tea, 8)
         for name in names:
             assert tea.list_times(name, "Adopt?") == tea.list_times(name, "Agenda") == ["Mon 7 09:01"]
         assert len(tea.list_messages("ana", "Your week in Tea")) == 1
@@ -739,63 +753,67 @@ async def test_two_instances_send_each_notification_once(postgres_url: str) -> N
 # The delivery log
 
 
-async def test_settings_show_the_latest_ten_entries(tea: MixedWorld) -> None:
+async def test_settings_show_the_latest_ten_delivery_log_entries(tea: ChatAndEmailWorld) -> None:
     for number in range(11):
-        await tea.says("ben", f'/remind "Task {number}" saturday')
-    await tea.says("ana", '/poll open "Adopt?" closes:"5 december 12:00"')
-    text = (await tea.says("ben", "/settings")).text
+        await tea.send("ben", f'/remind "Task {number}" saturday')
+    await tea.send("ana", '/poll open "Adopt?" closes:"5 december 12:00"')
+    text = (await tea.send("ben", "/settings")).text
     assert (
         "Reminder of P-1: held until Fri 4 Dec, 09:00, the last message before the day of the deadline"
         in text
     )
     assert text.count("Your reminder N-") == 9
-    await tea.says("ben", "/poll vote P-1 yes")
-    assert "Reminder of P-1: not sent, no longer needed" in (await tea.says("ben", "/settings")).text
+    await tea.send("ben", "/poll vote P-1 yes")
+    assert "Reminder of P-1: not sent, no longer needed" in (await tea.send("ben", "/settings")).text
 
 
-async def test_a_coordinator_sees_counts_but_no_names_in_the_details_of_a_poll(tea: MixedWorld) -> None:
+async def test_a_coordinator_sees_counts_but_no_names_in_the_details_of_a_poll(
+    tea: ChatAndEmailWorld,
+) -> None:
     for name in ("cleo", "dan", "eve"):
-        await tea.says(name, '/member join "government"')
-    await tea.says("cleo", '/away until:"20 december"')
-    await tea.says("dan", "/settings messages:channel")
-    await tea.says("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
-    await tea.says("eve", "/poll vote P-1 yes")
-    await until(tea, 3, 10)
-    details = (await tea.says("ana", "/poll show P-1")).text
+        await tea.send(name, '/member join "government"')
+    await tea.send("cleo", '/away until:"20 december"')
+    await tea.send("dan", "/settings messages:channel")
+    await tea.send("ana", '/poll open "Adopt?" closes:"4 december 12:00"')
+    await tea.send("eve", "/poll vote P-1 yes")
+    await advance_to(tea, 3, 10)
+    details = (await tea.send("ana", "/poll show P-1")).text
     assert "Private reminders: 2 reminded, 1 away and 1 cannot be reached." in details
     assert "cleo" not in details
-    assert "reminded" not in (await tea.says("ben", "/poll show P-1")).text
+    assert "reminded" not in (await tea.send("ben", "/poll show P-1")).text
 
 
-async def test_entries_are_purged_after_thirty_days_unless_they_are_still_held(tea: MixedWorld) -> None:
-    await tea.says("ben", '/remind "Agenda" wednesday')
-    await tea.says("ben", '/remind "Slides" "1 march 2027"')
+async def test_delivery_log_is_purged_after_thirty_days_except_held_entries(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", '/remind "Agenda" wednesday')
+    await tea.send("ben", '/remind "Slides" "1 march 2027"')
     for days, short_ids in ((30, ["N-1", "N-2"]), (2, ["N-2"])):
-        await tea.world.passes(days=days)
+        await tea.world.advance(days=days)
         await tea.world.app.scheduler.purge_expired()
         assert [entry.short_id for entry in await tea.read_log("ben")] == short_ids
 
 
-async def test_entries_are_exported_and_erased_with_the_person(tea: MixedWorld) -> None:
-    await tea.says("ben", '/remind "Agenda" wednesday')
-    await until(tea, 3)
+async def test_delivery_log_is_exported_and_erased_with_the_person(tea: ChatAndEmailWorld) -> None:
+    await tea.send("ben", '/remind "Agenda" wednesday')
+    await advance_to(tea, 3)
     (entry,) = await tea.read_log("ben")
     assert (entry.kind, entry.state) == (NotificationKind.REQUESTED, DeliveryState.SENT)
-    holdings = await tea.world.reads(lambda tx: [*personal_data.all_of(tx, entry.person_id or 0)])
-    assert [Reason.SCHEDULED in holding.row for holding in holdings if holding.table == "notification"] == [
-        True
-    ]
-    await tea.says("ben", "/member leave sure:yes")
-    await tea.says("ben", "/privacy erase sure:yes")
-    assert await tea.world.reads(lambda tx: delivery_log.list_latest(tx, entry.person_id or 0, 10)) == []
+    holdings = await tea.world.read_db(
+        lambda tx: [*personal_data.export_personal_data(tx, entry.person_id or 0)]
+    )
+    assert [
+        DeliveryReason.SCHEDULED in holding.row for holding in holdings if holding.table == "notification"
+    ] == [True]
+    await tea.send("ben", "/member leave sure:yes")
+    await tea.send("ben", "/privacy erase sure:yes")
+    assert await tea.world.read_db(lambda tx: delivery_log.list_latest(tx, entry.person_id or 0, 10)) == []
 
 
-async def test_each_step_writes_an_info_line_without_names_or_texts(
-    tea: MixedWorld, caplog: pytest.LogCaptureFixture
+async def test_each_delivery_step_is_logged_without_names_or_texts(
+    tea: ChatAndEmailWorld, caplog: pytest.LogCaptureFixture
 ) -> None:
     with caplog.at_level(logging.INFO):
-        await tea.says("ben", '/remind "Agenda" wednesday')
-        await until(tea, 3)
+        await tea.send("ben", '/remind "Agenda" wednesday')
+        await advance_to(tea, 3)
     assert [re.sub(r"id=\d+", "id=N", line) for line in caplog.messages] == [
         "notification held: kind=requested id=N reason=scheduled",
         "notification queued: kind=requested id=N reason=scheduled",

@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with
 
 
-async def test_who_left_is_told_of_nothing_any_more(world: World) -> None:
-    ana, ben, _ = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
+async def test_former_member_receives_no_notifications(world: World) -> None:
+    ana, ben, _ = await create_group_with(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
     for line in (
         '/rota create "facilitator" "every tuesday 14:00" starts:"8 december 2026"',
         '/action add "Mine" who:@ben due:"in 5 days"',
         '/reminder add "Sector" "every wednesday 10:00" to:group',
     ):
-        result = await ana.says(line)
+        result = await ana.send(line)
         assert result.ok, result.text
-    assert (await ben.says("/member leave")).text.startswith("You have left Tea.")
-    assert not (await world.passes(days=12)).told("ben")
-    assert "Mine" not in (await ben.whispers("/inbox")).text
+    assert (await ben.send("/member leave")).text.startswith("You have left Tea.")
+    assert not (await world.advance(days=12)).list_dms("ben")
+    assert "Mine" not in (await ben.send_dm("/inbox")).text

@@ -7,20 +7,20 @@ from datetime import timedelta
 import pytest
 
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import entries, facts, four
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import create_group_of_four, list_audit_facts, list_audit_kinds
+from tests.support.snapshot import cached_setup
 
-KEPT = timedelta(hours=1)
+UNDO_PERIOD = timedelta(hours=1)
 
 
-@played_once
-async def with_poll_and_action(world: World) -> Actor:
+@cached_setup
+async def create_poll_and_action_item(world: World) -> Actor:
     """Create a group with a poll that has two votes and an action item, and return Ana."""
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll "Adopt?" "in 5 days"')
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Adopt?" "in 5 days"')
     for actor in (ana, ben):
-        await actor.says("/vote P-1 yes")
-    await ana.says('/action "Write the report"')
+        await actor.send("/vote P-1 yes")
+    await ana.send('/action "Write the report"')
     return ana
 
 
@@ -35,11 +35,11 @@ async def with_poll_and_action(world: World) -> Actor:
         '/action drop "Write the report"',
     ],
 )
-async def test_words_that_may_mean_something_else_are_asked_about(world: World, line: str) -> None:
-    ana = await with_poll_and_action(world)
-    before = await entries(world)
-    assert (await ana.says(line)).text.startswith("Is this what you mean?")
-    assert await entries(world) == before
+async def test_ambiguous_destructive_command_needs_confirmation(world: World, line: str) -> None:
+    ana = await create_poll_and_action_item(world)
+    before = await list_audit_kinds(world)
+    assert (await ana.send(line)).text.startswith("Is this what you mean?")
+    assert await list_audit_kinds(world) == before
 
 
 @pytest.mark.parametrize(
@@ -49,56 +49,56 @@ async def test_words_that_may_mean_something_else_are_asked_about(world: World, 
         '/member remove @dan reason:"as facilitator"',
     ],
 )
-async def test_words_in_quotes_or_behind_their_name_are_clear(world: World, line: str) -> None:
-    ana, *_ = await four(world)
-    assert (await ana.says(line)).text == "Removed: dan. “as facilitator”\n[1] Undo"
+async def test_quoted_or_named_reason_needs_no_confirmation(world: World, line: str) -> None:
+    ana, *_ = await create_group_of_four(world)
+    assert (await ana.send(line)).text == "Removed: dan. “as facilitator”\n[1] Undo"
 
 
-async def test_who_was_removed_by_mistake_has_everything_back(world: World) -> None:
-    ana, _, _, dan = await four(world)
-    await ana.says('/poll "Adopt?" "in 5 days"')
-    await dan.says("/vote P-1 yes")
-    await ana.says('/action "Write the report" @dan')
-    await ana.says('/member remove @dan "Has left"')
-    assert not (await dan.says("/vote P-1 no")).ok
-    assert (await ana.presses("Undo")).text == "Undone. dan: a member again."
-    assert (await dan.says("/vote P-1 no")).ok
-    await world.passes(hours=2)
-    assert not await facts(world, "action.returned")
-    assert "dan" in (await ana.says("/action list")).text
+async def test_undoing_a_removal_restores_the_vote_and_action_items(world: World) -> None:
+    ana, _, _, dan = await create_group_of_four(world)
+    await ana.send('/poll "Adopt?" "in 5 days"')
+    await dan.send("/vote P-1 yes")
+    await ana.send('/action "Write the report" @dan')
+    await ana.send('/member remove @dan "Has left"')
+    assert not (await dan.send("/vote P-1 no")).ok
+    assert (await ana.click("Undo")).text == "Undone. dan: a member again."
+    assert (await dan.send("/vote P-1 no")).ok
+    await world.advance(hours=2)
+    assert not await list_audit_facts(world, "action.returned")
+    assert "dan" in (await ana.send("/action list")).text
 
 
-async def test_a_removal_is_taken_back_for_an_hour(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/action "Write the report" @dan')
-    await ana.says('/member remove @dan "Has left"')
-    await world.passes(hours=KEPT.total_seconds() / 3600)
-    assert await facts(world, "action.returned")
-    assert (await ana.presses("Undo")).text == "Too late to undo this. An hour has passed."
-    rejected = await ana.says("/member restore @dan")
+async def test_removal_cannot_be_undone_after_an_hour(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/action "Write the report" @dan')
+    await ana.send('/member remove @dan "Has left"')
+    await world.advance(hours=UNDO_PERIOD.total_seconds() / 3600)
+    assert await list_audit_facts(world, "action.returned")
+    assert (await ana.click("Undo")).text == "Too late to undo this. An hour has passed."
+    rejected = await ana.send("/member restore @dan")
     assert "was removed in the last hour" in rejected.text
 
 
-async def test_lengths_of_time_count_to_the_minute(world: World) -> None:
-    ana, *_ = await four(world)
-    await world.passes_until(world.now.replace(hour=23, minute=30))
-    assert "4 people can vote until" in (await ana.says('/poll "Adopt?" 1 day')).text
-    (opened,) = await facts(world, "poll.opened")
+async def test_one_day_poll_runs_for_24_hours(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await world.advance_to(world.now.replace(hour=23, minute=30))
+    assert "4 people can vote until" in (await ana.send('/poll "Adopt?" 1 day')).text
+    (opened,) = await list_audit_facts(world, "poll.opened")
     assert str(opened["closes"]).startswith(f"{world.now + timedelta(days=1):%Y-%m-%dT%H:%M}")
 
 
-async def test_more_time_counts_from_the_present_date(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll "Adopt?" friday')
-    assert (await ana.says('/poll P-1 extend 2 days "Holidays"')).text.startswith("New date: Sun 6 Dec")
-    await ana.says('/action "Write the report" friday')
-    assert (await ana.says("/action postpone A-1 1 week")).text.startswith("New date: Fri 11 Dec.")
+async def test_extension_is_added_to_the_current_deadline(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Adopt?" friday')
+    assert (await ana.send('/poll P-1 extend 2 days "Holidays"')).text.startswith("New date: Sun 6 Dec")
+    await ana.send('/action "Write the report" friday')
+    assert (await ana.send("/action postpone A-1 1 week")).text.startswith("New date: Fri 11 Dec.")
 
 
-async def test_a_scottish_vote_names_one_answer_at_each_place(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    opened = await ana.says('/poll "Who leads?" "Ann" "Bob" "Cem" method:ranked rule:scottish-stv')
+async def test_scottish_stv_asks_the_voter_to_resolve_equal_ranks(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    opened = await ana.send('/poll "Who leads?" "Ann" "Bob" "Cem" method:ranked rule:scottish-stv')
     assert opened.ok, opened.text
-    prompt = await ben.says('/vote P-1 "Ann = Bob > Cem"')
+    prompt = await ben.send('/vote P-1 "Ann = Bob > Cem"')
     assert prompt.text == "One answer at each place. Who comes first?\n[1] Ann  [2] Bob"
-    assert "1. Bob 2. Ann 3. Cem" in (await ben.presses("Bob")).text
+    assert "1. Bob 2. Ann 3. Cem" in (await ben.click("Bob")).text

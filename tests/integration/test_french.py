@@ -9,23 +9,29 @@ from collections.abc import Iterable
 import pytest
 
 from bot.i18n.catalog import list_languages
-from commands.locales.missing import untranslated
-from commands.locales.update import read, texts_of, translations_of
-from tests.adapters.discord.limit_checks import check_discord
-from tests.adapters.slack.limit_checks import STORY_LANGUAGES, check_slack
+from commands.locales.missing import list_untranslated
+from commands.locales.update import get_message_id, list_translated_forms, read_catalog
+from tests.adapters.discord.limit_checks import assert_fits_discord
+from tests.adapters.slack.limit_checks import SCENARIO_LANGUAGES, check_slack
 from tests.support.harness import World
 from tests.support.scenarios.french_month import MONTH, PAGES
-from tests.tools.translation_coverage import MadeUp, Ours, heard, page, written_out
+from tests.tools.translation_coverage import (
+    LiteralOnlyMarkup,
+    PseudoLocale,
+    fetch_public_page,
+    play_script,
+    render_output,
+)
 
 pytestmark = pytest.mark.postgres
 
-OTHERS = [language for language in list_languages() if language not in STORY_LANGUAGES]
-NOT_SAID = re.compile(r"<style.*?</style>|<code.*?</code>|<[^>]*>|https?://\S+|&\w+;", re.DOTALL)
+OTHER_LANGUAGES = [language for language in list_languages() if language not in SCENARIO_LANGUAGES]
+NON_PROSE = re.compile(r"<style.*?</style>|<code.*?</code>|<[^>]*>|https?://\S+|&\w+;", re.DOTALL)
 """The parts of a page that are not translatable text: styles, code, tags, URLs and entities."""
 WORD = re.compile(r"[^\W\d_]+")
 
 
-def words(texts: Iterable[str]) -> set[str]:
+def extract_words(texts: Iterable[str]) -> set[str]:
     """Return the case-folded words in texts, without placeholders."""
     return {word.casefold() for text in texts for word in WORD.findall(re.sub(r"\{\w+\}", " ", text))}
 
@@ -36,14 +42,18 @@ def english() -> set[str]:
 
     Messages that await translation are excluded, because `make check` reports them.
     """
-    messages = [message for message in read("fr") if message.id and not texts_of(message)[0].startswith("/")]
-    french = words(form for message in messages for form in translations_of(message))
-    pending = words(text for texts in untranslated(("fr",)) for text in texts)
-    return words(text for message in messages for text in texts_of(message)) - french - pending
+    messages = [
+        message
+        for message in read_catalog("fr")
+        if message.id and not get_message_id(message)[0].startswith("/")
+    ]
+    french = extract_words(form for message in messages for form in list_translated_forms(message))
+    pending = extract_words(text for texts in list_untranslated(("fr",)) for text in texts)
+    return extract_words(text for message in messages for text in get_message_id(message)) - french - pending
 
 
 @pytest.mark.slow
-async def test_nobody_reads_an_english_word_in_a_month(
+async def test_french_group_sees_no_english_words(
     world: World,
     english: set[str],
     lane: str,
@@ -52,18 +62,21 @@ async def test_nobody_reads_an_english_word_in_a_month(
 ) -> None:
     assert len(english) > 300
     leaks: dict[str, set[str]] = {}
-    pseudo_locale = MadeUp(tmp_path_factory.mktemp("french") / "made up") if lane == "sqlite" else None
-    async for line, response, views in heard(world, MONTH):
-        texts = [written_out(response, views, Ours())]
+    pseudo_locale = PseudoLocale(tmp_path_factory.mktemp("french") / "made up") if lane == "sqlite" else None
+    async for line, response, views in play_script(world, MONTH):
+        texts = [render_output(response, views, LiteralOnlyMarkup())]
         if pseudo_locale:
-            texts.append(pseudo_locale.hear(response, views, line))
+            texts.append(pseudo_locale.record_output(response, views, line))
             for view in views:
-                check_slack(view.blocks, view.reader, OTHERS)
-                check_discord(view.blocks, view.reader, OTHERS)
-        if english_words := words(texts) & english:
+                check_slack(view.blocks, view.locale, OTHER_LANGUAGES)
+                assert_fits_discord(view.blocks, view.locale, OTHER_LANGUAGES)
+        if english_words := extract_words(texts) & english:
             leaks[line] = english_words
     for path in PAGES:
-        if english_words := words((NOT_SAID.sub(" ", await page(world, path, "fr")),)) & english:
+        if (
+            english_words := extract_words((NON_PROSE.sub(" ", await fetch_public_page(world, path, "fr")),))
+            & english
+        ):
             leaks[path] = english_words
     assert leaks == {}
     errors = [record.getMessage() for record in caplog.records if record.levelno >= logging.ERROR]

@@ -11,88 +11,90 @@ from bot.addresses import ChannelRef, MessageRef
 from bot.errors import GatewayError
 from bot.models.interactions import MessageContent
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import four
+from tests.support.scenarios.poll_group import create_group_of_four
 
 pytestmark = pytest.mark.postgres
 
 
 @dataclass(slots=True)
-class Away(RecordingGateway):
+class OutageGateway(RecordingGateway):
     """A gateway that cannot post, edit or delete while `down` is set. Commands and clicks still arrive."""
 
     down: bool = False
 
-    async def reach(self, place: str) -> None:
+    async def probe(self, address_prefix: str) -> None:
         """Fail while the platform is down."""
         if self.down:
-            raise GatewayError("no route", away=True)
+            raise GatewayError("no route", is_outage=True)
 
-    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+    async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Post a message unless the platform is down."""
-        await self.reach("")
-        return await RecordingGateway.post(self, channel, view)
+        await self.probe("")
+        return await RecordingGateway.post(self, channel, content)
 
-    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
+    async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Edit a message unless the platform is down."""
-        await self.reach("")
-        return await RecordingGateway.edit(self, message, view)
+        await self.probe("")
+        return await RecordingGateway.edit(self, message, content)
 
     async def delete(self, message: MessageRef) -> None:
         """Delete a message unless the platform is down."""
-        await self.reach("")
+        await self.probe("")
         await RecordingGateway.delete(self, message)
 
 
-async def test_hours_without_the_platform(world: World) -> None:
-    world.stage.recorder = platform = Away(on_change=world.stage.recorder.on_change)
-    await world.restarts()
-    ana, ben, cleo, _ = await four(world)
-    await ana.says('/poll open "Adopt the draft?" closes:"in 2 hours"')
-    await ana.says('/remind group "in 1 hour" "Bring the minutes"')
-    await ana.says('/remind group "in 90 minutes" "Water the plants"')
+async def test_outage_is_reported_and_messages_are_delivered_once_afterwards(world: World) -> None:
+    world.simulation.recorder = platform = OutageGateway(on_change=world.simulation.recorder.on_change)
+    await world.restart()
+    ana, ben, cleo, _ = await create_group_of_four(world)
+    await ana.send('/poll open "Adopt the draft?" closes:"in 2 hours"')
+    await ana.send('/remind group "in 1 hour" "Bring the minutes"')
+    await ana.send('/remind group "in 90 minutes" "Water the plants"')
 
     platform.down = True
-    assert (await ben.presses("Yes", on="P-1")).posts == []
-    opened = await ana.says('/poll open "Meet weekly?" closes:"in 2 weeks"')
+    assert (await ben.click("Yes", on="P-1")).posts == []
+    opened = await ana.send('/poll open "Meet weekly?" closes:"in 2 weeks"')
     assert "Console does not answer now. I post this there as soon as it does." in opened.text
     assert opened.text.startswith("Not posted yet: Meet weekly?")
     assert "Next try: in 2 seconds." in opened.text
-    assert "Console does not answer. What I post there comes later." in (await ana.says("/inbox")).text
-    assert (await cleo.says("/poll vote P-1 yes")).ok
-    assert (await world.passes(hours=3)).posts == []
+    assert "Console does not answer. What I post there comes later." in (await ana.send("/inbox")).text
+    assert (await cleo.send("/poll vote P-1 yes")).ok
+    assert (await world.advance(hours=3)).posts == []
 
     platform.down = False
-    result = await world.passes(minutes=6)
+    result = await world.advance(minutes=6)
     posts = [post for post in result.step.posts if post.channel == "#main"]
-    pinned, closed = [post.text for post in posts if post.edited]
+    pinned, closed = [post.text for post in posts if post.is_edited]
     assert pinned.startswith("Tea\nVote now\nMeet weekly?"), "one edit for each card"
     assert "Yes: 2. No: 0" in closed
-    weekly, catch_up = sorted(post.text for post in posts if not post.edited)
+    weekly, catch_up = sorted(post.text for post in posts if not post.is_edited)
     assert "Meet weekly?" in weekly
     assert catch_up.startswith("While I could not post here:")
     for text in ("Bring the minutes", "Water the plants", "Passed: Adopt the draft?"):
         assert catch_up.count(text) == 1
-    assert "does not answer" not in (await ana.says("/inbox")).text
+    assert "does not answer" not in (await ana.send("/inbox")).text
 
 
-async def test_what_comes_down_meanwhile_stands_there_once(world: World) -> None:
-    world.stage.recorder = platform = Away(on_change=world.stage.recorder.on_change)
-    await world.restarts()
-    ana, *_ = await four(world)
-    await ana.says('/meet "7 dec 10:00" "Call"')
+async def test_cards_reposted_during_an_outage_appear_once(world: World) -> None:
+    world.simulation.recorder = platform = OutageGateway(on_change=world.simulation.recorder.on_change)
+    await world.restart()
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/meet "7 dec 10:00" "Call"')
     for question in ("Tea?", "Milk?"):
-        await ana.says(f'/poll open "{question}" closes:"in 2 weeks"')
-    await world.passes(days=5, hours=23)
+        await ana.send(f'/poll open "{question}" closes:"in 2 weeks"')
+    await world.advance(days=5, hours=23)
     before = {
-        ref for ref, message in platform.messages.items() if message.view.is_pinned or "M-1" in message.text
+        ref
+        for ref, message in platform.messages.items()
+        if message.content.is_pinned or "M-1" in message.text
     }
 
     platform.down = True
-    await world.passes(hours=1, minutes=52)
-    await world.restarts()
+    await world.advance(hours=1, minutes=52)
+    await world.restart()
     platform.down = False
-    await world.passes(minutes=6)
+    await world.advance(minutes=6)
     messages = [message for message in platform.messages.values() if not message.channel.is_private]
     assert not before & {message.ref for message in messages}
-    assert sum(message.view.is_pinned for message in messages) == 1
+    assert sum(message.content.is_pinned for message in messages) == 1
     assert sum(message.text.startswith("M-1") for message in messages) == 1

@@ -23,25 +23,25 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from storage.account import delivery_log
-from storage.account.delivery_log import LogEntry
-from storage.db.base import ALWAYS
+from storage.account.delivery_log import DeliveryLogEntry
+from storage.db.base import EPOCH
 from storage.rotation import turns
 from storage.rotation.turns import Turn
-from tests.support.scenarios.chat_and_email import Received, open_mixed_world
+from tests.support.scenarios.chat_and_email import ReceivedMessage, open_chat_and_email_world
 from tests.support.scenarios.random_histories import (
-    BY_EMAIL,
     COORDINATORS,
     DAY,
+    EMAIL_MEMBERS,
     GROUP_NAMES,
     HOUR,
     MINUTE,
     PEOPLE,
     STARTS,
     WEEK,
-    History,
-    Settings,
+    NotificationSettings,
+    PendingTask,
+    RandomHistory,
     Span,
-    Task,
 )
 
 QUICK_HISTORIES = 2
@@ -49,7 +49,7 @@ MIN_HISTORIES_FOR_AVERAGE = 4
 HISTORIES = int(os.environ.get("PROMISE_HISTORIES", "16"))
 MAX_MESSAGES_PER_WEEK = 3
 """Unrequested messages per person, on average. A single history with ten deadlines a week may need more."""
-FOR_ORGANISERS = r"Everybody has voted: {0}|{0}.*\nIt has no topics"
+ORGANIZER_PROMPT = r"Everybody has voted: {0}|{0}.*\nIt has no topics"
 """Prompts that the organiser of a poll or meeting receives even after responding."""
 REASONS = {"absence": {"away"}, "refusal": {"opted_out"}, "downtime": {"downtime", "outage"}}
 """The excuses for a missed notification, and the reasons that the delivery log must then give."""
@@ -60,7 +60,7 @@ def overlaps(spans: Sequence[Span], since: datetime, until: datetime) -> bool:
     return any(start <= until and since <= end for start, end in spans)
 
 
-def is_requested(message: Received) -> bool:
+def is_requested(message: ReceivedMessage) -> bool:
     """Return whether a message is a reminder, digest or invitation that somebody explicitly requested."""
     return (
         message.text.startswith(("Reminder: Note", "Your week in", "Digest for"))
@@ -69,16 +69,16 @@ def is_requested(message: Received) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class Audit:
+class PromiseChecker:
     """A comparison of a history's promises with its messages. Each `check_` method yields broken promises."""
 
-    history: History
-    log: Sequence[LogEntry]
+    history: RandomHistory
+    log: Sequence[DeliveryLogEntry]
     turns: Sequence[Turn]
 
     # Queries about the history
 
-    def list_settings(self, name: str, since: datetime, until: datetime) -> list[Settings]:
+    def list_settings(self, name: str, since: datetime, until: datetime) -> list[NotificationSettings]:
         """List the settings that were in force at some time of a period."""
         all_settings = self.history.settings[name]
         ends = [*(later.since for later in all_settings[1:]), datetime.max.replace(tzinfo=UTC)]
@@ -88,28 +88,28 @@ class Audit:
             if settings.since <= until and since < end
         ]
 
-    def list_interruptions(self, to: str) -> list[Span]:
+    def list_interruptions(self, recipient: str) -> list[Span]:
         """List the bot's downtimes and the outages of a recipient's platform."""
-        return [*self.history.downtimes, *self.history.outages[to in BY_EMAIL]]
+        return [*self.history.downtimes, *self.history.outages[recipient in EMAIL_MEMBERS]]
 
-    def get_latest_arrival(self, to: str, due: datetime) -> datetime:
+    def get_latest_arrival(self, recipient: str, due: datetime) -> datetime:
         """Return when something that was due must have arrived: then, or at the end of an interruption."""
-        for start, end in sorted(self.list_interruptions(to)):
+        for start, end in sorted(self.list_interruptions(recipient)):
             if start <= due <= end:
                 due = end
         return due
 
-    def list_daily(self, name: str, title: str = "") -> list[Received]:
+    def list_daily(self, name: str, title: str = "") -> list[ReceivedMessage]:
         """List the unrequested messages that mention something, other than in minutes or a weekly digest."""
         messages = (m for m in self.history.world.list_messages(name) if not is_requested(m))
         return [m for m in messages if title in re.split("This week|Minutes: ", m.text)[0]]
 
     def list_regular_times(
-        self, settings: Settings, since: datetime, until: datetime, *, weekly: bool
+        self, settings: NotificationSettings, since: datetime, until: datetime, *, weekly: bool
     ) -> list[datetime]:
         """List the times in a period at which the settings schedule a daily or weekly message."""
-        timezone = ZoneInfo(settings.zone)
-        working_days = [day for day in range(7) if day not in settings.quiet][: 1 if weekly else 7]
+        timezone = ZoneInfo(settings.timezone)
+        working_days = [day for day in range(7) if day not in settings.quiet_days][: 1 if weekly else 7]
         days = (
             since.astimezone(timezone).date() + number * DAY for number in range((until - since).days + 2)
         )
@@ -131,27 +131,27 @@ class Audit:
         }
         accepted = {reason for excuse, reasons in REASONS.items() if applies[excuse] for reason in reasons}
         notifications = (
-            e.notification for e in self.log if (e.person, e.group) == (name, GROUP_NAMES[channel])
+            e.notification for e in self.log if (e.person_name, e.group_name) == (name, GROUP_NAMES[channel])
         )
         logged = {entry.reason.value for entry in notifications if entry.short_id == short_id}
         return "" if accepted & logged else f"excuses: {sorted(accepted)}, logged: {sorted(logged)}"
 
     def expect(
-        self, name: str, task: Task, what: str, since: datetime, until: datetime, text: str = ""
+        self, name: str, task: PendingTask, description: str, since: datetime, until: datetime, text: str = ""
     ) -> Iterator[str]:
         """Yield a problem if no message about a task arrived in a period, unless it was done or is excused."""
         is_due = until <= self.history.end and (bool(text) or task.done_at.get(name, until + DAY) > until)
         messages = self.history.world.list_messages(name, text) if text else self.list_daily(name, task.title)
         # When an outage has just ended, the next attempt may be minutes away. The log does not count that as late.
         latest = min(self.get_latest_arrival(name, until), until + 10 * MINUTE)
-        has_arrived = any(since <= message.at <= latest for message in messages)
+        has_arrived = any(since <= message.received_at <= latest for message in messages)
         if (
             is_due
             and not has_arrived
             and (problem := self.explain_miss(name, task.channel, task.short_id, since, until))
         ):
             period = f"from {since:%a %d %H:%M} to {until:%a %d %H:%M}"
-            yield f"{name} got no {what} of {task.title} {period} ({problem})"
+            yield f"{name} got no {description} of {task.title} {period} ({problem})"
 
     # Scheduled messages
 
@@ -159,11 +159,12 @@ class Audit:
         """Check that each reminder arrives once, at the confirmed time or after an interruption ends."""
         for reminder in self.history.reminders:
             arrivals = [
-                m.at for m in self.history.world.list_messages(reminder.to, f"Reminder: {reminder.title}")
+                m.received_at
+                for m in self.history.world.list_messages(reminder.recipient, f"Reminder: {reminder.title}")
             ]
             times = [due for due in reminder.times if due <= self.history.end]
             is_kept = len(arrivals) == len(times) and all(
-                due <= arrival <= self.get_latest_arrival(reminder.to, due)
+                due <= arrival <= self.get_latest_arrival(reminder.recipient, due)
                 for due, arrival in zip(times, arrivals, strict=True)
             )
             if not is_kept:
@@ -173,7 +174,7 @@ class Audit:
         """Check that each result is posted once. Results within five minutes may share a post."""
         for poll in self._list_closed_polls():
             posts = self.history.world.list_messages(poll.channel, f": {poll.title}?")
-            results = [post.at for post in posts if post.is_silent and "Vote now" not in post.text]
+            results = [post.received_at for post in posts if post.is_silent and "Vote now" not in post.text]
             latest = self.get_latest_arrival(poll.channel, poll.deadline) + 5 * MINUTE
             if len(results) != 1 or not poll.deadline <= results[0] <= latest:
                 yield f"{poll.title} closed at {poll.deadline} and its result came {[*map(str, results)]}"
@@ -186,11 +187,15 @@ class Audit:
             unused = list(self.history.digest_times[channel])
             for digest in digests:
                 due = next(
-                    (when for when in unused if when <= digest.at <= self.get_latest_arrival(name, when)),
+                    (
+                        when
+                        for when in unused
+                        if when <= digest.received_at <= self.get_latest_arrival(name, when)
+                    ),
                     None,
                 )
                 if due is None:
-                    yield f"a digest for {channel} came at {digest.at}, when none was scheduled"
+                    yield f"a digest for {channel} came at {digest.received_at}, when none was scheduled"
                 else:
                     unused.remove(due)
             was_disabled = any(settings.messages == "channel" for settings in self.history.settings[name])
@@ -200,7 +205,7 @@ class Audit:
             has_one_zone = (
                 len(
                     {
-                        settings.zone
+                        settings.timezone
                         for settings in self.list_settings(name, self.history.start, self.history.end)
                     }
                 )
@@ -209,7 +214,7 @@ class Audit:
             if has_one_zone and not was_disabled and any(a[1] != b[0] for a, b in pairwise(periods)):
                 yield f"the periods of the digests for {channel} do not follow each other: {periods}"
             for poll in (poll for poll in self._list_closed_polls() if poll.channel == channel):
-                named = [m.at for m in digests if re.search(rf"{poll.title}\? (?!Closes)", m.text)]
+                named = [m.received_at for m in digests if re.search(rf"{poll.title}\? (?!Closes)", m.text)]
                 due = next(
                     (when for when in self.history.digest_times[channel] if when >= poll.deadline), None
                 )
@@ -226,7 +231,7 @@ class Audit:
         )
         return self.explain_miss(name, channel, "", due - DAY * 3, latest) if is_disabled else "no excuse"
 
-    def _list_closed_polls(self) -> list[Task]:
+    def _list_closed_polls(self) -> list[PendingTask]:
         return [
             task
             for task in self.history.tasks
@@ -250,7 +255,10 @@ class Audit:
         since = max(known_from, deadline - 8 * DAY)
         settings, *changes = self.list_settings(name, since, deadline)
         midnight = (
-            (deadline - MINUTE).astimezone(ZoneInfo(settings.zone)).replace(hour=0, minute=0).astimezone(UTC)
+            (deadline - MINUTE)
+            .astimezone(ZoneInfo(settings.timezone))
+            .replace(hour=0, minute=0)
+            .astimezone(UTC)
         )
         earliest, latest = max(known_from, deadline - 6 * DAY), min(midnight, deadline - 2 * HOUR)
         regular = self.list_regular_times(settings, earliest, latest, weekly=settings.messages == "weekly")
@@ -261,7 +269,7 @@ class Audit:
         own = self.list_regular_times(
             settings, deadline - 6 * DAY, latest, weekly=settings.messages == "weekly"
         )
-        day_before = (own or regular)[-1].astimezone(ZoneInfo(settings.zone)).replace(hour=0) - DAY
+        day_before = (own or regular)[-1].astimezone(ZoneInfo(settings.timezone)).replace(hour=0) - DAY
         return max(known_from, day_before.astimezone(UTC)), regular[-1]
 
     def check_new_action_items(self) -> Iterator[str]:
@@ -280,7 +288,7 @@ class Audit:
         """Check that the assignee of an overdue action item is reminded every week."""
         for task in (task for task in self.history.tasks if task.kind == "action"):
             (name,) = task.people
-            notices = [m.at for m in self.list_daily(name, f"{task.title} was due")]
+            notices = [m.received_at for m in self.list_daily(name, f"{task.title} was due")]
             for last in (task.deadline, *notices):
                 is_steady = len(self.list_settings(name, last, last + 2 * WEEK)) == 1
                 until = last + (WEEK + DAY if is_steady else 2 * WEEK)
@@ -290,8 +298,8 @@ class Audit:
         """Check that each turn's holder was asked in advance and is notified within a day of its start."""
         for turn in self.turns:
             for holder in turn.holders:
-                task = Task(
-                    "turn", "facilitate", turn.short, "#main", (holder.name,), holder.since, turn.starts_at
+                task = PendingTask(
+                    "turn", "facilitate", turn.short_id, "#main", (holder.name,), holder.since, turn.starts_at
                 )
                 if holder.since < turn.starts_at:
                     yield from self.expect(
@@ -305,7 +313,7 @@ class Audit:
     def check_email(self) -> Iterator[str]:
         """Check that polls and results are emailed within a day by default, and each result only once."""
         for poll in self._list_closed_polls():
-            for name in (name for name in poll.people if name in BY_EMAIL):
+            for name in (name for name in poll.people if name in EMAIL_MEMBERS):
                 closed_at = self.get_latest_arrival("", poll.deadline)
                 for description, since, text in (
                     ("question", poll.created_at, ""),
@@ -320,12 +328,12 @@ class Audit:
                         yield from self.expect(
                             name, poll, description, since, until if text else min(until, poll.deadline), text
                         )
-                if len([m for m in self.list_daily(name, poll.title) if m.at > closed_at]) > 1:
+                if len([m for m in self.list_daily(name, poll.title) if m.received_at > closed_at]) > 1:
                     yield f"{name} was told the result of {poll.title} twice"
 
     def check_weekly_digests(self) -> Iterator[str]:
         """Check that the weekly email digest arrives at the recipient's hour and repeats no result."""
-        for name in BY_EMAIL:
+        for name in EMAIL_MEMBERS:
             digests = self.history.world.list_messages(name, "This week")
             for poll in self._list_closed_polls():
                 if (
@@ -337,7 +345,9 @@ class Audit:
                 ):
                     yield f"{name} read the result of {poll.title} in two weekly digests"
             for digest in digests:
-                settings, *changes = self.list_settings(name, digest.at - 2 * DAY, digest.at + MINUTE)
+                settings, *changes = self.list_settings(
+                    name, digest.received_at - 2 * DAY, digest.received_at + MINUTE
+                )
                 absences = [
                     span
                     for (absentee, _), spans in self.history.absences.items()
@@ -345,10 +355,12 @@ class Audit:
                     for span in spans
                 ]
                 was_held = changes or overlaps(
-                    [*self.list_interruptions(name), *absences], digest.at - 2 * DAY, digest.at
+                    [*self.list_interruptions(name), *absences],
+                    digest.received_at - 2 * DAY,
+                    digest.received_at,
                 )
-                is_first = digest.at < self.history.start + 2 * DAY
-                local_time = digest.at.astimezone(ZoneInfo(settings.zone))
+                is_first = digest.received_at < self.history.start + 2 * DAY
+                local_time = digest.received_at.astimezone(ZoneInfo(settings.timezone))
                 if not was_held and not is_first and local_time.time() != time(settings.hour):
                     yield f"{name} got a weekly digest at {local_time}, and their hour is {settings.hour}"
 
@@ -362,35 +374,41 @@ class Audit:
                 mentions = [
                     message
                     for message in self.list_daily(name, task.title)
-                    if done_at < message.at < until
-                    and not re.search(FOR_ORGANISERS.format(task.title), message.text)
+                    if done_at < message.received_at < until
+                    and not re.search(ORGANIZER_PROMPT.format(task.title), message.text)
                 ]
                 if mentions:
-                    yield f"{name} was told of {task.title} at {mentions[0].at}, after dealing with it"
+                    yield f"{name} was told of {task.title} at {mentions[0].received_at}, after dealing with it"
 
-    def check_calm(self) -> Iterator[str]:
+    def check_unwanted_messages(self) -> Iterator[str]:
         """Check that no message arrives when disabled, or at night unless a deadline or outage forces it."""
         for name in PEOPLE:
             for message in self.list_daily(name):
-                all_settings = self.list_settings(name, message.at - MINUTE, message.at)
+                all_settings = self.list_settings(name, message.received_at - MINUTE, message.received_at)
                 if not all_settings or overlaps(
-                    self.history.outages[name in BY_EMAIL], message.at, message.at
+                    self.history.outages[name in EMAIL_MEMBERS], message.received_at, message.received_at
                 ):
                     continue
                 if all(settings.messages == "channel" for settings in all_settings):
-                    yield f"{name} got a message at {message.at}, with messages turned off"
-                hours = [message.at.astimezone(ZoneInfo(settings.zone)).hour for settings in all_settings]
+                    yield f"{name} got a message at {message.received_at}, with messages turned off"
+                hours = [
+                    message.received_at.astimezone(ZoneInfo(settings.timezone)).hour
+                    for settings in all_settings
+                ]
                 is_forced = "facilitate" in message.text or any(
-                    task.title in message.text and (task.moved_at or message.at + DAY >= task.deadline)
+                    task.title in message.text
+                    and (task.moved_at or message.received_at + DAY >= task.deadline)
                     for task in self.history.tasks
                 )
                 if not any(7 <= hour < 22 for hour in hours) and not is_forced:
-                    yield f"{name} was woken at {message.at}: {message.text[:200]!r}"
+                    yield f"{name} was woken at {message.received_at}: {message.text[:200]!r}"
 
     def count_messages_per_week(self) -> float:
         """Return the unrequested messages per person and week, while things were happening."""
         until = self.history.start + 3 * WEEK
-        messages = [m for name in PEOPLE for m in self.list_daily(name) if self.history.start < m.at <= until]
+        messages = [
+            m for name in PEOPLE for m in self.list_daily(name) if self.history.start < m.received_at <= until
+        ]
         return len(messages) / len(PEOPLE) / 3
 
 
@@ -416,17 +434,17 @@ async def test_promises_are_kept(
 ) -> None:
     random = Random(seed)
     start = random.choice(STARTS) + timedelta(hours=random.randrange(14 * 24))
-    async with open_mixed_world(story_url, start) as world:
-        world.world.stage.looks = False
-        history = History(world, random)
+    async with open_chat_and_email_world(story_url, start) as world:
+        world.world.simulation.checks_limits = False
+        history = RandomHistory(world, random)
         await history.play()
-        log = await world.world.reads(lambda tx: delivery_log.list_log(tx, ALWAYS))
-        all_turns = await world.world.reads(lambda tx: turns.of_rota(tx, 1))
+        log = await world.world.read_db(lambda tx: delivery_log.list_log_entries(tx, EPOCH))
+        all_turns = await world.world.read_db(lambda tx: turns.list_for_rotation(tx, 1))
     assert [record.getMessage() for record in caplog.records if record.levelno >= logging.ERROR] == []
-    checker = Audit(
+    checker = PromiseChecker(
         history,
         log,
-        [turn for turn in all_turns if turn.state in (turns.TurnStatus.RUNNING, turns.TurnStatus.OVER)],
+        [turn for turn in all_turns if turn.state in (turns.TurnStatus.RUNNING, turns.TurnStatus.ENDED)],
     )
     broken = [
         problem for name in dir(checker) if name.startswith("check_") for problem in getattr(checker, name)()

@@ -8,99 +8,105 @@ from dataclasses import replace
 import pytest
 
 from bot.addresses import AccountRef
-from tests.support.harness import Actor, World, text_of
-from tests.support.sample_member_lists import civil
-from tests.support.scenarios.linked_accounts import bind, cast, code_of
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
+from tests.support.harness import Actor, World, format_response
+from tests.support.sample_member_lists import make_civil_user_group
+from tests.support.scenarios.linked_accounts import (
+    add_linked_account,
+    count_stored_ballots,
+    request_link_code,
+)
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with
 
 pytestmark = pytest.mark.postgres
 
 
-async def three(world: World) -> tuple[Actor, Actor, Actor, Actor]:
+async def create_group_with_linked_account(world: World) -> tuple[Actor, Actor, Actor, Actor]:
     """Create a group and return Ana (coordinator), Ben, Ben's second account and Cleo."""
-    ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
-    await bind(world, "ben", "ben2")
-    return ana, ben, world.person("ben2"), cleo
+    ana, ben, cleo = await create_group_with(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
+    await add_linked_account(world, "ben", "ben2")
+    return ana, ben, world.get_actor("ben2"), cleo
 
 
-async def test_there_is_one_seat(world: World) -> None:
-    ana, ben, other, _ = await three(world)
-    assert "private sector" in (await other.whispers("/member show")).text
-    assert (await other.says("/member join civil society")).ok
-    assert "civil society" in (await ben.whispers("/member show")).text
-    listed = (await ana.says("/member list")).text.partition("Choose")[0]
+async def test_linked_accounts_share_one_membership(world: World) -> None:
+    ana, ben, other, _ = await create_group_with_linked_account(world)
+    assert "private sector" in (await other.send_dm("/member show")).text
+    assert (await other.send("/member join civil society")).ok
+    assert "civil society" in (await ben.send_dm("/member show")).text
+    listed = (await ana.send("/member list")).text.partition("Choose")[0]
     assert listed.count("ben") == 1
     for name in ("@ben", "@ben2"):
-        assert "ben" in (await ana.says(f"/member show {name}")).text
-        assert not (await ana.says(f"/member add {name} government")).ok
-    assert (await other.says("/settings zone:Tokyo")).ok
-    assert "Time zone: Tokyo" in (await ben.says("/settings")).text
-    assert (await other.says("/member leave")).ok
-    assert "You are in no group yet." in (await ben.whispers("/me")).text
+        assert "ben" in (await ana.send(f"/member show {name}")).text
+        assert not (await ana.send(f"/member add {name} government")).ok
+    assert (await other.send("/settings zone:Tokyo")).ok
+    assert "Time zone: Tokyo" in (await ben.send("/settings")).text
+    assert (await other.send("/member leave")).ok
+    assert "You are in no group yet." in (await ben.send_dm("/me")).text
 
 
-async def test_there_is_one_ballot(world: World) -> None:
-    ana, ben, other, _ = await three(world)
-    assert (await ana.says('/poll open "Open?"')).ok
-    assert (await ana.says('/poll open "Secret?" secret:yes')).ok
-    assert (await ana.says('/poll open "Consent?" method:consent')).ok
+async def test_linked_accounts_share_one_ballot(world: World) -> None:
+    ana, ben, other, _ = await create_group_with_linked_account(world)
+    assert (await ana.send('/poll open "Open?"')).ok
+    assert (await ana.send('/poll open "Secret?" secret:yes')).ok
+    assert (await ana.send('/poll open "Consent?" method:consent')).ok
     for poll in ("P-1", "P-2"):
-        assert (await ben.says(f"/poll vote {poll} yes")).ok
-        changed = await other.says(f"/poll vote {poll} no")
+        assert (await ben.send(f"/poll vote {poll} yes")).ok
+        changed = await other.send(f"/poll vote {poll} no")
         assert changed.ok
-        assert await cast(world, poll) == 1
-    assert "You voted no." in (await ben.says("/poll P-1")).text
-    assert (await ben.says('/poll vote P-3 object reason:"No budget"')).ok
-    assert "your own objection" in (await other.says("/objection sign O-1")).text
-    assert (await other.says("/poll vote P-3 agree")).ok
-    assert "Withdrawn." in (await ana.says("/objection show O-1")).text
-    assert (await other.says("/poll vote P-1 none")).ok
-    assert "You have not voted" in (await ben.says("/poll vote P-1 none")).text
-    assert (await ben.says('/poll recuse P-1 "Friend" sure:yes')).ok
-    assert "You gave up your vote" in (await other.says("/poll vote P-1 yes")).text
+        assert await count_stored_ballots(world, poll) == 1
+    assert "You voted no." in (await ben.send("/poll P-1")).text
+    assert (await ben.send('/poll vote P-3 object reason:"No budget"')).ok
+    assert "your own objection" in (await other.send("/objection sign O-1")).text
+    assert (await other.send("/poll vote P-3 agree")).ok
+    assert "Withdrawn." in (await ana.send("/objection show O-1")).text
+    assert (await other.send("/poll vote P-1 none")).ok
+    assert "You have not voted" in (await ben.send("/poll vote P-1 none")).text
+    assert (await ben.send('/poll recuse P-1 "Friend" sure:yes')).ok
+    assert "You gave up your vote" in (await other.send("/poll vote P-1 yes")).text
 
 
-async def test_there_is_one_voice(world: World) -> None:
-    ana, ben, other, _ = await three(world)
-    assert (await ana.says('/action add "Draft" who:"@ben, @ben2" due:"in 5 days"')).ok
-    result = await ana.says("/action show A-1")
+async def test_linked_accounts_share_assignments_roles_and_removal(world: World) -> None:
+    ana, ben, other, _ = await create_group_with_linked_account(world)
+    assert (await ana.send('/action add "Draft" who:"@ben, @ben2" due:"in 5 days"')).ok
+    result = await ana.send("/action show A-1")
     assert result.text.startswith("Draft\nben, due")
-    assert (await other.says("/action done A-1")).ok
-    assert not (await ben.says("/member alternate @ben2")).ok
-    assert (await ana.says("/member role @ben2 facilitator")).ok
-    assert (await ben.says('/poll open "Now?"')).ok
-    assert not (await other.says("/poll handover P-1 @ben")).ok
-    assert (await ana.says('/member remove @ben2 "Moved on"')).ok
-    assert not (await ben.says('/poll open "Again?"')).ok
-    assert not (await other.says('/poll open "Again?"')).ok
+    assert (await other.send("/action done A-1")).ok
+    assert not (await ben.send("/member alternate @ben2")).ok
+    assert (await ana.send("/member role @ben2 facilitator")).ok
+    assert (await ben.send('/poll open "Now?"')).ok
+    assert not (await other.send("/poll handover P-1 @ben")).ok
+    assert (await ana.send('/member remove @ben2 "Moved on"')).ok
+    assert not (await ben.send('/poll open "Again?"')).ok
+    assert not (await other.send('/poll open "Again?"')).ok
 
 
-async def test_a_user_group_may_have_either_account_or_both(world: World) -> None:
-    ana, ben, _, _ = await three(world)
-    assert (await world.person("dan").whispers("/settings zone:Paris")).ok
-    await bind(world, "dan", "dan2")
-    group = civil("ben", "ben2", "dan", "dan2")
-    reply = " ".join((await ana.says_of("/member add @civil civil society", group)).text.split())
+async def test_user_group_with_linked_accounts_adds_each_person_once(world: World) -> None:
+    ana, ben, _, _ = await create_group_with_linked_account(world)
+    assert (await world.get_actor("dan").send_dm("/settings zone:Paris")).ok
+    await add_linked_account(world, "dan", "dan2")
+    group = make_civil_user_group("ben", "ben2", "dan", "dan2")
+    reply = " ".join(
+        (await ana.send_with_user_groups("/member add @civil civil society", group)).text.split()
+    )
     assert reply == "Added: dan (civil society) Already members: ben"
-    assert "private sector" in (await ben.whispers("/member show")).text
-    assert "civil society" in (await world.person("dan2").whispers("/member show")).text
+    assert "private sector" in (await ben.send_dm("/member show")).text
+    assert "civil society" in (await world.get_actor("dan2").send_dm("/member show")).text
 
 
-async def test_votes_that_race_from_two_platforms_are_one(world: World) -> None:
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=PRIVATE)
+async def test_concurrent_votes_from_linked_accounts_leave_one_ballot(world: World) -> None:
+    ana, ben = await create_group_with(world, ana=GOVERNMENT, ben=PRIVATE)
     on_discord = AccountRef("discord", "1", "2")
 
     async def send(line: str, *, account: AccountRef | None = None) -> str:
-        request = ben.request(line)
-        return text_of(await world.sends(replace(request, actor=account or request.actor)))
+        request = ben.make_request(line)
+        return format_response(await world.dispatch(replace(request, actor=account or request.actor)))
 
-    joined = await send(f"/member link {await code_of(ben)} confirm:yes", account=on_discord)
+    joined = await send(f"/member link {await request_link_code(ben)} confirm:yes", account=on_discord)
     assert "are linked" in " ".join(joined.split())
-    assert (await ana.says('/poll open "Open?"')).ok
-    assert (await ana.says('/poll open "Secret?" secret:yes')).ok
+    assert (await ana.send('/poll open "Open?"')).ok
+    assert (await ana.send('/poll open "Secret?" secret:yes')).ok
     for poll in ("P-1", "P-2"):
         replies = await asyncio.gather(
             send(f"/vote {poll} yes"), send(f"/vote {poll} no", account=on_discord)
         )
         assert all(" no" in reply or " yes" in reply for reply in replies), replies
-        assert await cast(world, poll) == 1
+        assert await count_stored_ballots(world, poll) == 1

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.harness import World
 
-TYPED = {
+INPUT_BY_LANGUAGE = {
     "es": (
         '/poll "¿Nos reunimos?" viernes 17:00', "sí", "en contra", "me abstengo",
         '/tarea "Enviar el informe" @ben para el lunes', '/recuerda mañana a las 9 "llamar al banco"',
@@ -35,54 +35,54 @@ TYPED = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize("language", TYPED)
-async def test_a_day_in_another_language(world: World, language: str) -> None:
-    poll, yes, no, abstain, action, remind, away, society = TYPED[language]
-    ana, ben, chloe = world.people("ana", "ben", "chloe")
-    await ana.says('/group create "Tea"')
-    await ana.says("/join government")
-    await ben.says("/join private sector")
-    assert "You represent: civil society" in (await chloe.says(f"/join {society}")).text
-    assert "Fri 4 Dec, 17:00" in (await ana.says(poll)).text
+@pytest.mark.parametrize("language", INPUT_BY_LANGUAGE)
+async def test_everyday_commands_are_understood_in_each_language(world: World, language: str) -> None:
+    poll, yes, no, abstain, action, remind, away, society = INPUT_BY_LANGUAGE[language]
+    ana, ben, chloe = world.get_actors("ana", "ben", "chloe")
+    await ana.send('/group create "Tea"')
+    await ana.send("/join government")
+    await ben.send("/join private sector")
+    assert "You represent: civil society" in (await chloe.send(f"/join {society}")).text
+    assert "Fri 4 Dec, 17:00" in (await ana.send(poll)).text
     for actor, text, expected in ((ana, yes, "yes"), (ben, no, "no"), (chloe, abstain, "abstain")):
-        assert f"You voted {expected}" in (await actor.says(f"/vote P-1 {text}")).text
-    assert "ben, due Mon 7 Dec" in (await ana.says(action)).text
-    assert "I will remind you Wed 2 Dec, 09:00" in (await ana.says(remind)).text
-    assert "away from Thu 10 Dec until Sun 20 Dec" in (await ben.says(away)).text
+        assert f"You voted {expected}" in (await actor.send(f"/vote P-1 {text}")).text
+    assert "ben, due Mon 7 Dec" in (await ana.send(action)).text
+    assert "I will remind you Wed 2 Dec, 09:00" in (await ana.send(remind)).text
+    assert "away from Thu 10 Dec until Sun 20 Dec" in (await ben.send(away)).text
 
 
-async def test_the_first_lines_of_a_spanish_group(world: World) -> None:
+async def test_spanish_group_is_understood_from_its_first_command(world: World) -> None:
     """No language has been configured yet, so the first line must be parsed in all of them."""
-    ana, ben = world.people("ana", "ben")
+    ana, ben = world.get_actors("ana", "ben")
     assert (
-        "Ciudad de México" in (await ana.says('/group create "Agua" idioma:es zona:"Ciudad de México"')).text
+        "Ciudad de México" in (await ana.send('/group create "Agua" idioma:es zona:"Ciudad de México"')).text
     )
     for actor in (ana, ben):
-        await actor.says("/join sociedad civil")
+        await actor.send("/join sociedad civil")
     for text, expected in (
         ("el 15 de cada mes", "cada mes, el 15,"),
         ("de lunes a viernes a las 9", "de lunes a viernes a las 09:00"),
         ("el martes 15 de diciembre a las 10 de la mañana", "mar, 15 dic, 10:00"),
     ):
-        assert expected in (await ana.says(f'/remind {text} "Acta"')).text
-    assert "todo el grupo, cada lunes" in (await ana.says('/remind "Acta" todos los lunes a:grupo')).text
+        assert expected in (await ana.send(f'/remind {text} "Acta"')).text
+    assert "todo el grupo, cada lunes" in (await ana.send('/remind "Acta" todos los lunes a:grupo')).text
     assert not (
-        await ana.says('/remind viernes 5 "Acta"')
+        await ana.send('/remind viernes 5 "Acta"')
     ).ok  # The 5th is a Saturday, and "5" must not be read as an hour on Friday.
-    await ana.says('/poll "¿Vamos?" viernes')
-    await ana.says("/vote P-1 sí")
-    await ben.says("/vote P-1 sí")
+    await ana.send('/poll "¿Vamos?" viernes')
+    await ana.send("/vote P-1 sí")
+    await ben.send("/vote P-1 sí")
     # "lista" must not be read as "ready", which would close the poll.
-    assert "Votaciones de Agua" in (await ana.says("/poll lista")).text
-    await ben.says("/away viernes")
-    assert (await ben.says("/away ya volví")).ok
+    assert "Votaciones de Agua" in (await ana.send("/poll lista")).text
+    await ben.send("/away viernes")
+    assert (await ben.send("/away ya volví")).ok
 
 
-async def test_what_people_in_cairo_and_rabat_type(world: World) -> None:
-    ana, ben, _ = world.people("ana", "ben", "eva")
-    await ana.says('/group create "Tea" zone:الرباط')
-    await ana.says("/join government")
-    await ben.says("/join civil society")
+async def test_arabic_punctuation_parameters_and_weekends_are_understood(world: World) -> None:
+    ana, ben, _ = world.get_actors("ana", "ben", "eva")
+    await ana.send('/group create "Tea" zone:الرباط')
+    await ana.send("/join government")
+    await ben.send("/join civil society")
     for line, expected in (
         ('/poll "أين نجتمع؟" "فندق النيل، القاهرة"، "الرباط"', "فندق النيل، القاهرة\u2069 and \u2068الرباط"),
         ('/meet "الخميس 14:00، الأحد 10:00"', "Answers: Thu 3 Dec, 14:00 and Sun 6 Dec, 10:00."),
@@ -92,8 +92,8 @@ async def test_what_people_in_cairo_and_rabat_type(world: World) -> None:
         ("/member import @eva، المجتمع المدني", "eva"),
         ("/settings اللغة:عربي", "العربية"),
     ):
-        result = await ana.says(line)
+        result = await ana.send(line)
         assert expected in result.text, (line, result.text)
-    await ana.says("/settings zone:القاهرة")
-    assert "الجمعة والسبت" in (await ana.says("/settings")).text  # The weekend in Egypt.
-    assert "من الأحد إلى الخميس" in (await ana.says('/remind "كل يوم عمل" "السجل"')).text
+    await ana.send("/settings zone:القاهرة")
+    assert "الجمعة والسبت" in (await ana.send("/settings")).text  # The weekend in Egypt.
+    assert "من الأحد إلى الخميس" in (await ana.send('/remind "كل يوم عمل" "السجل"')).text

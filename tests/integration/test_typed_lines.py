@@ -9,26 +9,26 @@ import pytest
 
 from bot.errors import ErrorCode
 from bot.models.interactions import Form, Reply
-from bot.parse.values import LINE
+from bot.parse.values import MAX_COMMAND_LENGTH
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import list_buttons
-from tests.support.database_dump import dump, holding
-from tests.support.harness import PATIENCE, Actor, World, text_of
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, facts, seated
-from tests.support.snapshot import played_once
+from tests.support.database_dump import dump_cells, list_columns_containing
+from tests.support.harness import TIMEOUT_SECONDS, Actor, World, format_response
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with, list_audit_facts
+from tests.support.snapshot import cached_setup
 
 
-@played_once
-async def three(world: World) -> list[Actor]:
+@cached_setup
+async def create_group_of_three(world: World) -> list[Actor]:
     """Create a group of Ana (coordinator), Ben and Chloe on Tuesday 1 December 2026."""
-    return await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloe=CIVIL)
+    return await create_group_with(world, ana=GOVERNMENT, ben=PRIVATE, chloe=CIVIL)
 
 
-@played_once
-async def with_poll(world: World) -> Actor:
+@cached_setup
+async def create_group_with_poll(world: World) -> Actor:
     """Create the group with one open poll, and return Ana."""
-    ana, *_ = await three(world)
-    await ana.says('/poll "Shall we meet?" friday')
+    ana, *_ = await create_group_of_three(world)
+    await ana.send('/poll "Shall we meet?" friday')
     return ana
 
 
@@ -47,16 +47,16 @@ ANA, BEN, CHLOE = 1, 2, 3
         ('/action add "Call @chloe on friday"', "Call @chloe on friday", ANA, None),
     ],
 )
-async def test_an_action_has_its_person_and_its_date(
+async def test_action_item_line_binds_assignee_and_due_date(
     world: World, line: str, text: str, owner: int, due: str | None
 ) -> None:
-    ana, *_ = await three(world)
-    result = await ana.says(line)
-    (added,) = await facts(world, "action.added")
+    ana, *_ = await create_group_of_three(world)
+    result = await ana.send(line)
+    (added,) = await list_audit_facts(world, "action.added")
     assert (added["text"], added["owners"]) == (text, [owner]), result.text
     assert str(added.get("due"))[:10] == str(due)
     assert text in result.text
-    assert (await ana.presses("Undo")).ok
+    assert (await ana.click("Undo")).ok
 
 
 @pytest.mark.parametrize(
@@ -76,12 +76,10 @@ async def test_an_action_has_its_person_and_its_date(
         ('/poll "Shall we meet?" friday', None),
     ],
 )
-async def test_a_poll_has_the_answers_that_were_typed(
-    world: World, line: str, options: list[str] | None
-) -> None:
-    ana, *_ = await three(world)
-    result = await ana.says(line)
-    (opened,) = await facts(world, "poll.opened")
+async def test_poll_line_binds_its_options(world: World, line: str, options: list[str] | None) -> None:
+    ana, *_ = await create_group_of_three(world)
+    result = await ana.send(line)
+    (opened,) = await list_audit_facts(world, "poll.opened")
     assert opened.get("options") == options, result.text
     assert str(opened["question"]) in result.text
 
@@ -89,39 +87,39 @@ async def test_a_poll_has_the_answers_that_were_typed(
 @pytest.mark.parametrize(
     ("button", "options"), [("One", ["bread", "jam and butter"]), ("Several", ["bread", "jam", "butter"])]
 )
-async def test_a_list_that_can_be_read_in_two_ways_is_asked_about(
+async def test_ambiguous_list_offers_both_interpretations(
     world: World, button: str, options: list[str]
 ) -> None:
-    ana, *_ = await three(world)
-    assert (await ana.says('/poll "Tea?" options:"bread, jam and butter"')).why is ErrorCode.MALFORMED
-    assert (await ana.presses(button)).ok
-    (opened,) = await facts(world, "poll.opened")
+    ana, *_ = await create_group_of_three(world)
+    assert (await ana.send('/poll "Tea?" options:"bread, jam and butter"')).error_code is ErrorCode.MALFORMED
+    assert (await ana.click(button)).ok
+    (opened,) = await list_audit_facts(world, "poll.opened")
     assert opened["options"] == options
 
 
 async def test_a_secret_poll_is_never_public_by_mistake(world: World) -> None:
-    ana, *_ = await three(world)
+    ana, *_ = await create_group_of_three(world)
     fields = {
-        field.name: field.value for field in (await ana.opens('/poll "Chair?" @ana, @ben secret')).fields
+        field.name: field.value for field in (await ana.open_form('/poll "Chair?" @ana, @ben secret')).fields
     }
     assert (fields["options"], fields["+secret+advisory+mention"]) == ("@ana\n@ben", "secret")
 
 
-async def test_25_answers_stand_in_a_menu(world: World) -> None:
-    ana, *_ = await three(world)
+async def test_poll_with_25_long_options_fits_in_a_menu(world: World) -> None:
+    ana, *_ = await create_group_of_three(world)
     options = " | ".join(f"Room {number}, {'north ' * 12}wing {number}" for number in range(25))
-    assert (await ana.says(f'/poll open "Where?" options:"{options}"')).ok
+    assert (await ana.send(f'/poll open "Where?" options:"{options}"')).ok
 
 
-async def test_an_answer_called_like_another_button_stands_in_a_menu(world: World) -> None:
-    ana, *_ = await three(world)
-    card = (await ana.says('/poll "What next?" Details, Costs')).post()
+async def test_option_named_like_a_card_button_is_shown_in_a_menu(world: World) -> None:
+    ana, *_ = await create_group_of_three(world)
+    card = (await ana.send('/poll "What next?" Details, Costs')).get_post()
     assert "Choose one answer:" in card
 
 
-async def test_a_day_that_no_calendar_has_is_refused_by_name(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/action "Book the room"')
+async def test_nonexistent_date_is_named_in_the_error(world: World) -> None:
+    ana, *_ = await create_group_of_three(world)
+    await ana.send('/action "Book the room"')
     for line, day in [
         ("/meet 30 february 14:00", "30 february 14:00"),
         ('/poll "Send it?" 30 february', "30 february"),
@@ -130,7 +128,7 @@ async def test_a_day_that_no_calendar_has_is_refused_by_name(world: World) -> No
         ("/away 31 novembre", "31 novembre"),
         ("/meet 30 de febrero 14:00", "30 de febrero 14:00"),
     ]:
-        result = await ana.says(line)
+        result = await ana.send(line)
         assert f"There is no “{day}” in the calendar." in result.text, line
 
 
@@ -143,11 +141,9 @@ async def test_a_day_that_no_calendar_has_is_refused_by_name(world: World) -> No
         ('/poll "When?" 9:00, 14:00 friday', {"options": "9:00\n14:00", "closes": "friday"}),
     ],
 )
-async def test_what_may_be_meant_otherwise_opens_the_window(
-    world: World, line: str, filled: dict[str, str]
-) -> None:
-    ana, *_ = await three(world)
-    fields = {field.name: field.value for field in (await ana.opens(line)).fields}
+async def test_ambiguous_line_opens_a_prefilled_form(world: World, line: str, filled: dict[str, str]) -> None:
+    ana, *_ = await create_group_of_three(world)
+    fields = {field.name: field.value for field in (await ana.open_form(line)).fields}
     assert filled.items() <= fields.items()
 
 
@@ -172,14 +168,14 @@ async def test_what_may_be_meant_otherwise_opens_the_window(
         ),
     ],
 )
-async def test_what_means_two_things_is_asked_about_with_buttons(
+async def test_ambiguous_date_offers_buttons(
     world: World, line: str, question: str, buttons: list[str]
 ) -> None:
-    ana, *_ = await three(world)
-    result = await ana.says(line)
+    ana, *_ = await create_group_of_three(world)
+    result = await ana.send(line)
     shown = "  ".join(f"[{number}] {label}" for number, label in enumerate(buttons, 1))
     assert result.text == f"{question}\n{shown}"
-    assert (await ana.presses(buttons[0])).ok
+    assert (await ana.click(buttons[0])).ok
 
 
 @pytest.mark.parametrize(
@@ -195,58 +191,58 @@ async def test_what_means_two_things_is_asked_about_with_buttons(
         '/vote yes "It is time"',
     ],
 )
-async def test_what_people_type_about_the_only_poll(world: World, line: str) -> None:
-    ana = await with_poll(world)
-    result = await ana.says(line)
+async def test_short_forms_work_when_there_is_one_poll(world: World, line: str) -> None:
+    ana = await create_group_with_poll(world)
+    result = await ana.send(line)
     assert result.ok, result.text
 
 
-async def test_what_cannot_be_undone_is_asked_about_where_nobody_named_the_thing(world: World) -> None:
-    ana = await with_poll(world)
-    assert "Cancel this poll?" in (await ana.says("/poll cancel")).text
-    assert (await ana.presses("Cancel poll")).ok
-    assert await facts(world, "poll.withdrawn")
+async def test_cancelling_an_implied_poll_needs_confirmation(world: World) -> None:
+    ana = await create_group_with_poll(world)
+    assert "Cancel this poll?" in (await ana.send("/poll cancel")).text
+    assert (await ana.click("Cancel poll")).ok
+    assert await list_audit_facts(world, "poll.withdrawn")
 
 
 @pytest.mark.parametrize("line", ["/poll draw", "/decision review"])
-async def test_where_nothing_needs_it_no_window_opens(world: World, line: str) -> None:
-    ana, *_ = await three(world)
-    assert (await ana.says('/poll "Tea?"')).ok
-    assert (await ana.says(line)).text.endswith(": nothing here needs that from you now.")
+async def test_no_form_opens_when_no_entity_qualifies(world: World, line: str) -> None:
+    ana, *_ = await create_group_of_three(world)
+    assert (await ana.send('/poll "Tea?"')).ok
+    assert (await ana.send(line)).text.endswith(": nothing here needs that from you now.")
 
 
-async def test_the_line_for_a_reason_holds_the_vote(world: World) -> None:
-    ana = await with_poll(world)
-    await ana.says("/vote P-1 no")
-    assert "/poll vote poll:P-1 choice:no reason:…" in (await ana.presses("Add reason")).text
+async def test_line_for_adding_a_reason_includes_the_vote(world: World) -> None:
+    ana = await create_group_with_poll(world)
+    await ana.send("/vote P-1 no")
+    assert "/poll vote poll:P-1 choice:no reason:…" in (await ana.click("Add reason")).text
 
 
-async def test_who_came_too_late_to_vote_is_told_so(world: World) -> None:
-    ana, ben, chloe = await three(world)
-    await ana.says('/poll "Shall we meet?"')
+async def test_member_who_joined_after_a_poll_opened_gets_an_explanation(world: World) -> None:
+    ana, ben, chloe = await create_group_of_three(world)
+    await ana.send('/poll "Shall we meet?"')
     for member in (ana, ben, chloe):
-        assert (await member.says("/vote yes")).ok
-    assert (await ana.says("/poll close P-1")).ok
-    await ana.says('/poll "Shall we eat?"')
-    dan = world.person("dan")
-    assert (await dan.says("/join government")).ok
-    assert "This poll opened before you joined" in (await dan.says("/vote yes")).text
+        assert (await member.send("/vote yes")).ok
+    assert (await ana.send("/poll close P-1")).ok
+    await ana.send('/poll "Shall we eat?"')
+    dan = world.get_actor("dan")
+    assert (await dan.send("/join government")).ok
+    assert "This poll opened before you joined" in (await dan.send("/vote yes")).text
 
 
-async def test_who_cannot_vote_is_told_why(world: World) -> None:
-    ana, *_ = await three(world)
-    dan = world.person("dan")
+async def test_non_member_who_votes_is_asked_for_a_stakeholder_group(world: World) -> None:
+    ana, *_ = await create_group_of_three(world)
+    dan = world.get_actor("dan")
     for polls in range(2):
-        assert (await ana.says(f'/poll "Question {polls}?"')).ok
-        rejected = await dan.says("/vote yes")
+        assert (await ana.send(f'/poll "Question {polls}?"')).ok
+        rejected = await dan.send("/vote yes")
         assert "Whom do you represent?" in rejected.text
 
 
-async def test_of_several_things_one_is_chosen(world: World) -> None:
-    ana = await with_poll(world)
-    await ana.says('/poll "Shall we eat?" friday')
-    assert "Which poll do you mean?" in (await ana.says("/vote yes")).text
-    assert "You voted yes" in (await ana.presses("P-1 Shall we meet? (open, you have not voted)")).text
+async def test_vote_without_an_id_asks_which_of_several_polls(world: World) -> None:
+    ana = await create_group_with_poll(world)
+    await ana.send('/poll "Shall we eat?" friday')
+    assert "Which poll do you mean?" in (await ana.send("/vote yes")).text
+    assert "You voted yes" in (await ana.click("P-1 Shall we meet? (open, you have not voted)")).text
 
 
 @pytest.mark.parametrize(
@@ -260,9 +256,9 @@ async def test_of_several_things_one_is_chosen(world: World) -> None:
         '/remind me "call" "friday"',
     ],
 )
-async def test_a_reminder_in_any_order(world: World, line: str) -> None:
-    ana, *_ = await three(world)
-    result = await ana.says(line)
+async def test_reminder_arguments_work_in_any_order(world: World, line: str) -> None:
+    ana, *_ = await create_group_of_three(world)
+    result = await ana.send(line)
     assert "Fri 4 Dec, 09:00" in result.text
     assert "“call”" in result.text
 
@@ -271,64 +267,66 @@ async def test_a_reminder_in_any_order(world: World, line: str) -> None:
     ("argument", "expected"),
     [("quorum:3", "1"), ("quorum:majority", "2/3"), ("quorum:>1/2", "2/3"), ("quorum:half", "1/2")],
 )
-async def test_a_quorum_in_everybodys_words(world: World, argument: str, expected: str) -> None:
-    ana, *_ = await three(world)
-    result = await ana.says(f'/poll open "Shall we meet?" {argument}')
+async def test_quorum_accepts_counts_fractions_and_words(world: World, argument: str, expected: str) -> None:
+    ana, *_ = await create_group_of_three(world)
+    result = await ana.send(f'/poll open "Shall we meet?" {argument}')
     assert result.ok, result.text
-    (opened,) = await facts(world, "poll.opened")
+    (opened,) = await list_audit_facts(world, "poll.opened")
     rules: Any = opened["rules"]
     assert rules["quorum"] == expected
 
 
-async def test_the_line_in_place_of_a_window_works_as_it_is_copied(world: World) -> None:
-    ana, *_ = await three(world)
-    prompt = await ana.says('/poll "Which day?" Monday morning, Tuesday')
+async def test_line_suggested_instead_of_a_form_can_be_sent_unchanged(world: World) -> None:
+    ana, *_ = await create_group_of_three(world)
+    prompt = await ana.send('/poll "Which day?" Monday morning, Tuesday')
     shown = prompt.text.splitlines()[0].removeprefix("Is this what you mean? ")
-    assert (await ana.says(shown)).ok, shown
-    (opened,) = await facts(world, "poll.opened")
+    assert (await ana.send(shown)).ok, shown
+    (opened,) = await list_audit_facts(world, "poll.opened")
     assert (opened["question"], opened["options"]) == ("Which day?", ["Monday morning", "Tuesday"])
 
 
 async def test_an_inexact_line_is_confirmed_with_one_button_where_there_are_no_forms(world: World) -> None:
-    ana, *_ = await three(world)
-    prompt = await ana.says("/poll Adopt the plan friday")
-    assert (prompt.why, prompt.posts) == (ErrorCode.INCOMPLETE, [])
+    ana, *_ = await create_group_of_three(world)
+    prompt = await ana.send("/poll Adopt the plan friday")
+    assert (prompt.error_code, prompt.posts) == (ErrorCode.INCOMPLETE, [])
     assert (
         prompt.text
         == 'Is this what you mean? /poll open closes:friday question:"Adopt the plan"\n[1] Confirm'
     )
-    assert (await ana.presses("Confirm")).post().startswith("P-1  Adopt the plan\n")
+    assert (await ana.click("Confirm")).get_post().startswith("P-1  Adopt the plan\n")
 
 
 async def test_an_incomplete_line_cannot_be_confirmed(world: World) -> None:
-    ana, *_ = await three(world)
-    prompt = await ana.says("/remind call the printer")
+    ana, *_ = await create_group_of_three(world)
+    prompt = await ana.send("/remind call the printer")
     assert prompt.text.endswith('/reminder add text:"call the printer" when:… to:me')
 
 
 async def test_sure_skips_a_confirmation_but_not_the_review_of_an_inexact_line(world: World) -> None:
-    ana = await with_poll(world)
-    prompt = await ana.says("/poll cancel P-1 not now sure:yes")
-    assert prompt.why is ErrorCode.INCOMPLETE
+    ana = await create_group_with_poll(world)
+    prompt = await ana.send("/poll cancel P-1 not now sure:yes")
+    assert prompt.error_code is ErrorCode.INCOMPLETE
     assert "Cancel this poll?" in prompt.text
-    assert not await facts(world, "poll.withdrawn")
-    assert (await ana.says("/poll cancel sure:yes")).ok
+    assert not await list_audit_facts(world, "poll.withdrawn")
+    assert (await ana.send("/poll cancel sure:yes")).ok
 
 
 async def test_an_inexact_line_is_still_reviewed_after_its_entity_was_picked(world: World) -> None:
-    ana, *_ = await three(world)
+    ana, *_ = await create_group_of_three(world)
     for text in ("Book the room", "Call the printer"):
-        await ana.says(f'/action "{text}"')
-    assert (await ana.says("/action done not yet")).text.startswith("Which action do you mean?")
-    assert isinstance(world.answer, Reply)
-    label = format_text(list_buttons(world.answer.blocks)[0].label, world.answer.reader, PlainMarkup())
-    assert (await ana.presses(label)).text.startswith("Is this what you mean?")
-    assert not await facts(world, "action.done")
+        await ana.send(f'/action "{text}"')
+    assert (await ana.send("/action done not yet")).text.startswith("Which action do you mean?")
+    assert isinstance(world.last_response, Reply)
+    label = format_text(
+        list_buttons(world.last_response.blocks)[0].label, world.last_response.locale, PlainMarkup()
+    )
+    assert (await ana.click(label)).text.startswith("Is this what you mean?")
+    assert not await list_audit_facts(world, "action.done")
 
 
 async def test_a_form_shows_every_typed_value_before_its_empty_fields(world: World) -> None:
-    ana, *_ = await three(world)
-    form = await ana.opens("/poll Adopt the plan quorum:3 threshold:2/3 link:https://example.org friday")
+    ana, *_ = await create_group_of_three(world)
+    form = await ana.open_form("/poll Adopt the plan quorum:3 threshold:2/3 link:https://example.org friday")
     assert {field.value for field in form.fields} == {
         "Adopt the plan",
         "3",
@@ -339,48 +337,48 @@ async def test_a_form_shows_every_typed_value_before_its_empty_fields(world: Wor
 
 
 async def test_a_typed_vote_that_is_not_an_option_opens_the_ballot(world: World) -> None:
-    ana = await with_poll(world)
-    ballot = await ana.opens("/vote P-1 no problem")
+    ana = await create_group_with_poll(world)
+    ballot = await ana.open_form("/vote P-1 no problem")
     assert [field.value for field in ballot.fields] == ["no", "problem"]
-    ballot = await ana.opens("/vote sounds good")
+    ballot = await ana.open_form("/vote sounds good")
     assert [field.value for field in ballot.fields] == ["", "sounds good"]
-    assert "This is not an answer here." in text_of(ballot)
-    assert (await ana.says("/vote no it is late")).text.startswith("Is this what you mean?")
-    assert not await facts(world, "ballot.cast")
-    assert "Saved: “it is late”" in (await ana.presses("Confirm")).text
+    assert "This is not an answer here." in format_response(ballot)
+    assert (await ana.send("/vote no it is late")).text.startswith("Is this what you mean?")
+    assert not await list_audit_facts(world, "ballot.cast")
+    assert "Saved: “it is late”" in (await ana.click("Confirm")).text
 
 
 async def test_a_ballot_shows_the_typed_words_that_it_usually_has_no_field_for(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Where?" Rome, Lima method:ranked')
-    await ana.says('/poll "Who?" Al, Bo, Cy, Di, Ed, Flo method:ranked')
-    await ana.says('/call "Adopt the report" parts:"Scope | Fees"')
-    ballot = await ana.opens("/vote P-1 Rome is too far")
+    ana, *_ = await create_group_of_three(world)
+    await ana.send('/poll "Where?" Rome, Lima method:ranked')
+    await ana.send('/poll "Who?" Al, Bo, Cy, Di, Ed, Flo method:ranked')
+    await ana.send('/call "Adopt the report" parts:"Scope | Fees"')
+    ballot = await ana.open_form("/vote P-1 Rome is too far")
     assert {field.name: field.value for field in ballot.fields}["reason"] == "is too far"
-    assert "You wrote: “is too busy”" in text_of(await ana.opens("/vote P-2 Al is too busy"))
-    assert "You wrote: “yes except 2”" in text_of(await ana.opens("/vote P-3 yes except 2"))
+    assert "You wrote: “is too busy”" in format_response(await ana.open_form("/vote P-2 Al is too busy"))
+    assert "You wrote: “yes except 2”" in format_response(await ana.open_form("/vote P-3 yes except 2"))
 
 
 async def test_a_quoted_objection_is_posted_whatever_it_says(world: World) -> None:
-    ana = await with_poll(world)
-    assert (await ana.says('/object P-1 "no objection"')).text.startswith("Objection posted")
+    ana = await create_group_with_poll(world)
+    assert (await ana.send('/object P-1 "no objection"')).text.startswith("Objection posted")
 
 
 async def test_the_words_of_a_secret_vote_are_not_stored(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Adopt?" secret')
+    ana, *_ = await create_group_of_three(world)
+    await ana.send('/poll "Adopt?" secret')
     for line in ("/vote no zebra", "/vote zebra", '/vote P-1 "no" "x" zebra'):
-        assert not (await ana.says(line)).ok
-    assert not holding(await world.reads(dump), "zebra")
+        assert not (await ana.send(line)).ok
+    assert not list_columns_containing(await world.read_db(dump_cells), "zebra")
 
 
 @pytest.mark.parametrize(
     "line", ["/remind me daily until friday to call", '/meet "Stand-up" every day 9:00 until friday']
 )
 async def test_a_recurrence_with_an_end_is_refused(world: World, line: str) -> None:
-    ana, *_ = await three(world)
-    rejected = await ana.says(line)
-    assert rejected.why is ErrorCode.MALFORMED
+    ana, *_ = await create_group_of_three(world)
+    rejected = await ana.send(line)
+    assert rejected.error_code is ErrorCode.MALFORMED
     assert rejected.text.startswith("A recurrence cannot have an end.")
 
 
@@ -395,52 +393,52 @@ async def test_a_recurrence_with_an_end_is_refused(world: World, line: str) -> N
     ],
 )
 async def test_before_friday_ends_when_friday_begins(world: World, line: str) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Coffee?" wednesday')
-    await ana.says('/action "Write" wednesday')
-    result = await ana.says(line)
+    ana, *_ = await create_group_of_three(world)
+    await ana.send('/poll "Coffee?" wednesday')
+    await ana.send('/action "Write" wednesday')
+    result = await ana.send(line)
     assert result.ok, result.text
     assert "Thu 3 Dec" in result.text
 
 
-async def edit(actor: Actor) -> Form:
+async def open_edit_form(actor: Actor) -> Form:
     """Click the Edit button and return the form that it opens."""
-    request = actor.world.stage.pressed(actor.name, "Edit")
+    request = actor.world.simulation.find_click_request(actor.name, "Edit")
     assert request is not None
-    form = await actor.world.sends(request)
+    form = await actor.world.dispatch(request)
     assert isinstance(form, Form)
     return form
 
 
 async def test_a_usage_error_explains_the_command_and_keeps_the_unbound_words(world: World) -> None:
-    ana = await with_poll(world)
-    rejected = await ana.says("/poll remind P-1 on friday")
-    assert rejected.why is ErrorCode.MALFORMED
+    ana = await create_group_with_poll(world)
+    rejected = await ana.send("/poll remind P-1 on friday")
+    assert rejected.error_code is ErrorCode.MALFORMED
     assert rejected.text.splitlines() == [
         "“on friday” does not fit this command.",
         "Usage: /poll nudge POLL",
         "For example: /poll P-1 remind",
         "[1] Edit",
     ]
-    assert "“on friday” does not fit this command." in text_of(await edit(ana))
-    await ana.says('/poll extend P-1 monday "Too few votes" so far')
-    form = await edit(ana)
+    assert "“on friday” does not fit this command." in format_response(await open_edit_form(ana))
+    await ana.send('/poll extend P-1 monday "Too few votes" so far')
+    form = await open_edit_form(ana)
     assert "Too few votes so far" in [field.value for field in form.fields]
-    assert (await ana.fills(form)).ok
+    assert (await ana.submit_form(form)).ok
 
 
-async def test_the_longest_lines_hold_up_nobody(world: World) -> None:
+async def test_longest_lines_do_not_block_the_bot(world: World) -> None:
     """Each of these lines once took up to two minutes to parse, during which nobody else got a reply."""
-    (ana,) = await seated(world, ana=GOVERNMENT)
+    (ana,) = await create_group_with(world, ana=GOVERNMENT)
     for line in ('/poll "Adopt?" ', "/remind ", "/member away ", "/member add "):
         for word in ("a ", ", ", "friday ", "and "):
-            async with asyncio.timeout(PATIENCE):
-                await ana.says(line + word * ((LINE - len(line)) // len(word)))
+            async with asyncio.timeout(TIMEOUT_SECONDS):
+                await ana.send(line + word * ((MAX_COMMAND_LENGTH - len(line)) // len(word)))
 
 
 async def test_an_omitted_id_never_picks_one_of_several_entities_that_do_not_qualify(world: World) -> None:
-    ana, *_ = await three(world)
+    ana, *_ = await create_group_of_three(world)
     for line in ('/action "Book the room"', '/action "Send the report"', "/action done A-1 A-2 sure:yes"):
-        assert (await ana.says(line)).ok
-    form = await ana.opens("/action done")
+        assert (await ana.send(line)).ok
+    form = await ana.open_form("/action done")
     assert form.path == "action done"

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 import pytest
 
-from adapters.console.simulation import MAIN
+from adapters.console.simulation import MAIN_CHANNEL
 from tests.support.harness import World
-from tests.support.snapshot import played_once
+from tests.support.snapshot import cached_setup
 
 
-@played_once
-async def began(world: World) -> None:
+@cached_setup
+async def create_majority_group(world: World) -> None:
     """Create a group of Ana, Ben and Cleo that decides by simple majority."""
-    ana, ben, cleo = world.people("ana", "ben", "cleo")
-    await ana.says('/group create "Tea" rules:majority')
+    ana, ben, cleo = world.get_actors("ana", "ben", "cleo")
+    await ana.send('/group create "Tea" rules:majority')
     for member in (ben, cleo):
-        await member.says("/join")
+        await member.send("/join")
 
 
 @pytest.mark.parametrize(
@@ -30,25 +30,25 @@ async def began(world: World) -> None:
         ("/group set zone:Nairobi", "Undone: Time zone: UTC"),
     ],
 )
-async def test_a_pressed_and_a_typed_undo_answer_alike(world: World, line: str, expected: str) -> None:
-    await began(world)
-    ana = world.person("ana")
-    await ana.says(line)
-    assert (await ana.presses("Undo")).text.startswith(expected)
-    await ana.says(line)
-    assert (await ana.says("/undo")).text.startswith(expected)
+async def test_undo_button_and_command_give_the_same_reply(world: World, line: str, expected: str) -> None:
+    await create_majority_group(world)
+    ana = world.get_actor("ana")
+    await ana.send(line)
+    assert (await ana.click("Undo")).text.startswith(expected)
+    await ana.send(line)
+    assert (await ana.send("/undo")).text.startswith(expected)
 
 
-async def test_in_a_private_message_the_last_step_in_any_group_is_undone(world: World) -> None:
-    await began(world)
-    ana = world.person("ana")
-    await ana.says('/group create "Coffee"', "#coffee")
-    for channel, text in (("#coffee", "Buy a cup"), (MAIN, "Buy tea")):
-        await world.passes(minutes=1)
-        await ana.says(f'/action "{text}" friday', channel)
-    assert (await ana.whispers("/undo")).text.startswith("Undone: Buy tea.")
-    assert "Buy tea" not in (await ana.says("/action list")).text
-    assert "Buy a cup" in (await ana.says("/action list", "#coffee")).text
+async def test_undo_in_a_direct_message_reverts_the_last_command_in_any_group(world: World) -> None:
+    await create_majority_group(world)
+    ana = world.get_actor("ana")
+    await ana.send('/group create "Coffee"', "#coffee")
+    for channel, text in (("#coffee", "Buy a cup"), (MAIN_CHANNEL, "Buy tea")):
+        await world.advance(minutes=1)
+        await ana.send(f'/action "{text}" friday', channel)
+    assert (await ana.send_dm("/undo")).text.startswith("Undone: Buy tea.")
+    assert "Buy tea" not in (await ana.send("/action list")).text
+    assert "Buy a cup" in (await ana.send("/action list", "#coffee")).text
 
 
 @pytest.mark.parametrize(
@@ -67,49 +67,51 @@ async def test_in_a_private_message_the_last_step_in_any_group_is_undone(world: 
         ),
     ],
 )
-async def test_after_its_time_undo_says_what_is_left(
+async def test_undo_offers_an_alternative_after_others_have_acted(
     world: World, first_line: str, follow_up: tuple[str, str], expected: str
 ) -> None:
-    await began(world)
-    ana = world.person("ana")
-    await ana.says(first_line)
+    await create_majority_group(world)
+    ana = world.get_actor("ana")
+    await ana.send(first_line)
     name, line = follow_up
-    assert (await world.person(name).says(line)).ok
-    assert (await ana.says("/undo")).text == f"Too late to undo this. {expected}"
+    assert (await world.get_actor(name).send(line)).ok
+    assert (await ana.send("/undo")).text == f"Too late to undo this. {expected}"
 
 
 @pytest.mark.parametrize("secret", ["no", "yes"])
-async def test_only_the_last_step_is_undone(world: World, secret: str) -> None:
+async def test_undo_never_skips_to_an_older_command(world: World, secret: str) -> None:
     """A vote has no undo, and the command before it must not be undone instead."""
-    await began(world)
-    ana, ben = world.people("ana", "ben")
-    await ana.says(f'/poll "Green tea?" friday secret:{secret}')
-    await ben.says("/away 3 weeks")
-    assert (await ben.says("/vote no")).ok
+    await create_majority_group(world)
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send(f'/poll "Green tea?" friday secret:{secret}')
+    await ben.send("/away 3 weeks")
+    assert (await ben.send("/vote no")).ok
     expected = "There is no Undo for what you did last.\n[1] Take my vote back"
-    assert (await ben.says("/undo")).text == expected
-    assert (await ben.presses("Take my vote back")).text.startswith("Your vote is taken back.")
-    assert (await ben.says("/undo")).text == "There is no Undo for what you did last."
-    assert "You are away until" in (await ben.says("/away")).text
+    assert (await ben.send("/undo")).text == expected
+    assert (await ben.click("Take my vote back")).text.startswith("Your vote is taken back.")
+    assert (await ben.send("/undo")).text == "There is no Undo for what you did last."
+    assert "You are away until" in (await ben.send("/away")).text
 
 
-async def test_an_objection_is_taken_back_by_its_own_button(world: World) -> None:
-    await began(world)
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/poll "Green tea?" friday')
-    await ben.says('/object P-1 "It is too dark"')
-    assert (await ben.says("/undo")).text == "There is no Undo for what you did last.\n[1] Withdraw"
-    assert (await ben.presses("Withdraw")).text.startswith("Withdrawn.")
+async def test_undo_after_an_objection_offers_to_withdraw_it(world: World) -> None:
+    await create_majority_group(world)
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/poll "Green tea?" friday')
+    await ben.send('/object P-1 "It is too dark"')
+    assert (await ben.send("/undo")).text == "There is no Undo for what you did last.\n[1] Withdraw"
+    assert (await ben.click("Withdraw")).text.startswith("Withdrawn.")
 
 
 @pytest.mark.parametrize(
     ("change", "button"), [("", "Details"), ("done", "Open again"), ("until monday", "Details")]
 )
-async def test_an_action_can_be_undone_for_a_day(world: World, change: str, button: str) -> None:
-    await began(world)
-    ana = world.person("ana")
-    await ana.says('/action "Buy tea" friday')
+async def test_undo_of_an_action_item_change_expires_after_a_day(
+    world: World, change: str, button: str
+) -> None:
+    await create_majority_group(world)
+    ana = world.get_actor("ana")
+    await ana.send('/action "Buy tea" friday')
     if change:
-        await ana.says(f"/action A-1 {change}")
-    await world.passes(days=1, minutes=1)
-    assert (await ana.presses("Undo")).text == f"Too late to undo this. A day has passed.\n[1] {button}"
+        await ana.send(f"/action A-1 {change}")
+    await world.advance(days=1, minutes=1)
+    assert (await ana.click("Undo")).text == f"Too late to undo this. A day has passed.\n[1] {button}"

@@ -12,31 +12,39 @@ from babel.messages.catalog import Catalog, Message
 from babel.messages.pofile import read_po
 
 from bot.framework.signature import get_signature
-from bot.i18n import source_of
-from bot.i18n.catalog import FILE, FOLDER, list_languages, read_catalogue, translate
-from bot.i18n.input_words import reading_in
-from bot.rendering.formatter import same_placeholders
+from bot.i18n import get_source_text
+from bot.i18n.catalog import LOCALES_DIR, PO_FILE, list_languages, parse_catalog, translate_text
+from bot.i18n.input_words import use_input_languages
+from bot.rendering.formatter import has_same_placeholders
 from commands import FEATURES
 from commands.locales import missing
-from commands.locales.update import Unreadable, all_texts, read, texts, texts_of, translations_of, updated
+from commands.locales.update import (
+    ExtractionError,
+    build_template,
+    extract_messages,
+    get_message_id,
+    list_translated_forms,
+    read_catalog,
+    update_catalog,
+)
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.scores import LEVELS, is_mark
-from commands.polls.views.labels import mark
+from commands.polls.rules.scores import RATING_SCALES, is_rating
+from commands.polls.views.labels import format_rating_label
 from tests.support.harness import World
-from tests.tools.translation_coverage import WEEK, read_in
+from tests.tools.translation_coverage import WEEK_SCRIPT, collect_seen_messages
 
-TRANSLATED = list_languages()[1:]
+TRANSLATED_LANGUAGES = list_languages()[1:]
 NBSP = "\u00a0"
 
-_read_once = cache(read)
+_read_once = cache(read_catalog)
 
 
 @pytest.fixture(scope="module")
 def template() -> Catalog:
-    return all_texts()
+    return build_template()
 
 
-@pytest.fixture(params=TRANSLATED)
+@pytest.fixture(params=TRANSLATED_LANGUAGES)
 def language(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 
@@ -51,35 +59,35 @@ def messages(catalogue: Catalog) -> list[Message]:
     return [message for message in catalogue if message.id]
 
 
-def test_french_is_spoken() -> None:
-    assert "fr" in TRANSLATED
+def test_french_is_available() -> None:
+    assert "fr" in TRANSLATED_LANGUAGES
 
 
-async def test_a_language_begins_with_few_texts(world: World) -> None:
+async def test_typical_week_uses_few_texts(world: World) -> None:
     """A new translation can start with these texts."""
-    week = await read_in(world, WEEK)
+    week = await collect_seen_messages(world, WEEK_SCRIPT)
     assert 150 < len(week) < 300
 
 
-def test_nothing_is_translated_that_nobody_says(
+def test_catalog_has_no_obsolete_entries(
     catalogue: Catalog, messages: list[Message], template: Catalog
 ) -> None:
-    used = {texts_of(message) for message in template}
-    unused = [texts_of(message) for message in messages if texts_of(message) not in used]
+    used = {get_message_id(message) for message in template}
+    unused = [get_message_id(message) for message in messages if get_message_id(message) not in used]
     assert unused == [], "run: make docs"
     assert not catalogue.obsolete
 
 
-def test_nothing_is_left_to_be_looked_at(messages: list[Message]) -> None:
-    assert [texts_of(message) for message in messages if message.fuzzy] == []
+def test_catalog_has_no_fuzzy_entries(messages: list[Message]) -> None:
+    assert [get_message_id(message) for message in messages if message.fuzzy] == []
 
 
-def test_translations_name_the_same_arguments(messages: list[Message]) -> None:
+def test_translations_keep_their_placeholders(messages: list[Message]) -> None:
     assert [
-        (texts_of(message), translation)
+        (get_message_id(message), translation)
         for message in messages
-        for translation in translations_of(message)
-        if translation and not same_placeholders(translation, *texts_of(message))
+        for translation in list_translated_forms(message)
+        if translation and not has_same_placeholders(translation, *get_message_id(message))
     ] == []
 
 
@@ -88,11 +96,11 @@ def test_every_plural_has_all_forms(catalogue: Catalog, messages: list[Message])
     assert [
         message.id
         for message in messages
-        if not isinstance(message.id, str) and len(translations_of(message)) != forms
+        if not isinstance(message.id, str) and len(list_translated_forms(message)) != forms
     ] == []
 
 
-def test_a_sentence_ends_as_its_source_does(messages: list[Message]) -> None:
+def test_translations_keep_the_final_punctuation(messages: list[Message]) -> None:
     """A missing or extra full stop is conspicuous where sentences are listed."""
     same = str.maketrans("。！？：؟", ".!?:?")
 
@@ -103,12 +111,12 @@ def test_a_sentence_ends_as_its_source_does(messages: list[Message]) -> None:
     assert [
         (message.id, translation)
         for message in messages
-        for translation in translations_of(message)
-        if translation and end(translation) != end(texts_of(message)[0])
+        for translation in list_translated_forms(message)
+        if translation and end(translation) != end(get_message_id(message)[0])
     ] == []
 
 
-WRONG_MARKS = {
+WRONG_PUNCTUATION = {
     "fr": (
         r"'",  # l’apostrophe
         rf"[^{NBSP}\u202f?!…:;][;?!](\s|$)",  # a blank that does not break stands before ; ? !
@@ -122,33 +130,35 @@ WRONG_MARKS = {
     "zh": (r'[«»"]', r"[\u4e00-\u9fff][,:;?!.](\s|$)", r"[。，：；？！、]\s|\s[。，：；？！、]"),
 }
 """Patterns for quotes, sentence endings and spacing that each language does not use."""
-TO_TYPE = re.compile(r'"|^[a-z_]+:$|^[/@]|/\w+ |=| --|\.json')
+COMMAND_SYNTAX = re.compile(r'"|^[a-z_]+:$|^[/@]|/\w+ |=| --|\.json')
 
 
-def test_each_language_has_its_own_marks(language: str, messages: list[Message]) -> None:
+def test_each_language_uses_its_own_punctuation(language: str, messages: list[Message]) -> None:
     assert [
         (pattern, translation)
         for message in messages
-        if not TO_TYPE.search(texts_of(message)[0])
-        for translation in translations_of(message)
-        for pattern in (*WRONG_MARKS.get(language, ()), r"\.\.\.")
+        if not COMMAND_SYNTAX.search(get_message_id(message)[0])
+        for translation in list_translated_forms(message)
+        for pattern in (*WRONG_PUNCTUATION.get(language, ()), r"\.\.\.")
         if re.search(pattern, translation)
     ] == []
 
 
-def test_no_word_stands_twice_and_no_sentence_is_still_english(messages: list[Message]) -> None:
+def test_translations_have_no_doubled_words_or_copied_english(messages: list[Message]) -> None:
     """Single words are exempt, because they may be the same in both languages."""
     mistakes = []
     for message in messages:
-        for text in translations_of(message):
+        for text in list_translated_forms(message):
             plain = re.sub(r"\{\w+\}", "{}", text)
-            copied = text in texts_of(message) and len(re.findall("[A-Za-z]{2,}", plain)) > 1
-            if re.search(r"(?<![\w-])(\w+) \1(?![\w-])", plain) or (copied and not TO_TYPE.search(text)):
+            copied = text in get_message_id(message) and len(re.findall("[A-Za-z]{2,}", plain)) > 1
+            if re.search(r"(?<![\w-])(\w+) \1(?![\w-])", plain) or (
+                copied and not COMMAND_SYNTAX.search(text)
+            ):
                 mistakes.append(text)
     assert mistakes == []
 
 
-FORMS = {
+PLURAL_FORMS = {
     "ar": (0, 1, 2, 3, 4, 5),
     "es": (1, 0, 1, 1, 1, 1),
     "fr": (0, 0, 1, 1, 1, 1),
@@ -159,13 +169,13 @@ FORMS = {
 """The index of the plural form for 0, 1, 2, 3, 11 and 100."""
 
 
-def test_numbers_have_their_forms(language: str) -> None:
-    catalogue = read_catalogue((FOLDER / language / FILE).read_text("utf-8"))
-    forms = tuple(map(catalogue.form, (0, 1, 2, 3, 11, 100)))
-    assert forms == FORMS.get(language, forms)
+def test_plural_rules_select_the_expected_forms(language: str) -> None:
+    catalogue = parse_catalog((LOCALES_DIR / language / PO_FILE).read_text("utf-8"))
+    forms = tuple(map(catalogue.plural_index, (0, 1, 2, 3, 11, 100)))
+    assert forms == PLURAL_FORMS.get(language, forms)
 
 
-def _buttons() -> set[str]:
+def _find_button_labels() -> set[str]:
     """Return the button labels that appear as literals in the source code."""
     pattern = re.compile(r'\b[bB]utton\((?:\w+, )?Text\("([^"{]+)"\)')
     files = (file for package in ("bot", "adapters", "commands") for file in Path(package).rglob("*.py"))
@@ -173,19 +183,19 @@ def _buttons() -> set[str]:
 
 
 def test_buttons_are_short() -> None:
-    buttons, votes = _buttons(), ("Yes", "No", "Abstain", "Agree", "Stand aside", "Object")
+    buttons, votes = _find_button_labels(), ("Yes", "No", "Abstain", "Agree", "Stand aside", "Object")
     assert len(buttons) > 100
-    written = [(translate(text, language), 40) for text in buttons for language in TRANSLATED]
-    written += [(translate(text, language), 24) for text in votes for language in TRANSLATED]
+    written = [(translate_text(text, language), 40) for text in buttons for language in TRANSLATED_LANGUAGES]
+    written += [(translate_text(text, language), 24) for text in votes for language in TRANSLATED_LANGUAGES]
     assert [text for text, max_length in written if len(text) > max_length] == []
 
 
-def test_parameters_have_names_of_their_own(language: str) -> None:
+def test_translated_parameter_names_are_valid_and_unique(language: str) -> None:
     """Discord lists parameters by language, and people type them, as in `clôture:vendredi`."""
     for feature in FEATURES:
         for handles in feature.commands:
-            params = [param.name for param in get_signature(handles.command).params if not param.kind.hidden]
-            translated = [translate(f"{name}:", language).removesuffix(":") for name in params]
+            params = [param.name for param in get_signature(handles.command).params if not param.type.hidden]
+            translated = [translate_text(f"{name}:", language).removesuffix(":") for name in params]
             assert all(
                 re.fullmatch(r"[^\W\d]{1,32}", name) and name == name.lower() for name in translated
             ), translated
@@ -196,45 +206,47 @@ def test_parameters_have_names_of_their_own(language: str) -> None:
             assert not collisions, f"{handles.command.path}: {collisions} are English names of others"
 
 
-def test_levels_are_typed_as_they_are_shown(language: str) -> None:
+def test_displayed_levels_are_accepted_as_input(language: str) -> None:
     """This covers hums and availability polls."""
     shown = [
-        (method, mark(level))
+        (method, format_rating_label(level))
         for method in (VotingMethod.HUM, VotingMethod.AVAILABILITY)
-        for level in LEVELS[method]
+        for level in RATING_SCALES[method]
     ]
-    with reading_in(language):
+    with use_input_languages(language):
         written = [
-            (method, translate(source_of(word), language, getattr(word, "context", "")))
+            (method, translate_text(get_source_text(word), language, getattr(word, "context", "")))
             for method, word in shown
         ]
-        assert [text for method, text in written if not is_mark(method, text)] == []
+        assert [text for method, text in written if not is_rating(method, text)] == []
 
 
 # The extraction tool
 
 
-def test_what_is_not_translated_is_listed_and_is_no_fault(
+def test_untranslated_texts_are_listed_without_failing(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    (tmp_path / "de" / FILE).parent.mkdir(parents=True)
-    (tmp_path / "de" / FILE).write_text('msgid "Yes"\nmsgstr "Ja"\n\nmsgid "Details"\nmsgstr ""\n', "utf-8")
+    (tmp_path / "de" / PO_FILE).parent.mkdir(parents=True)
+    (tmp_path / "de" / PO_FILE).write_text(
+        'msgid "Yes"\nmsgstr "Ja"\n\nmsgid "Details"\nmsgstr ""\n', "utf-8"
+    )
     for module in ("bot.i18n.catalog", "commands.locales.update"):
         monkeypatch.setattr(f"{module}.FOLDER", tmp_path)
-    untranslated = missing.untranslated(("de",))
+    untranslated = missing.list_untranslated(("de",))
     assert (untranslated["Details",], ("Yes",) in untranslated) == (["de"], False)
     missing.main()
     assert "not translated (de): " in capsys.readouterr().out
 
 
-def code(root: Path, source: str) -> Path:
+def write_source_tree(root: Path, source: str) -> Path:
     for package in ("bot", "adapters", "commands", "storage"):
         (root / package).mkdir()
     (root / "commands" / "views.py").write_text(source, "utf-8")
     return root
 
 
-def test_texts_are_found_wherever_they_stand(tmp_path: Path) -> None:
+def test_nested_texts_are_extracted(tmp_path: Path) -> None:
     source = """
 from bot import text
 a = Text("outer {x}", x=Text("inner", y=listing(Text("deep"), Plural("{n} seat", "{n} seats", n=3))))
@@ -242,7 +254,11 @@ b = [text.Text("in a "
                "list")] if Text("asked") else Text("{only} {placeholders}", only=1, placeholders=2)
 c = Context("not ours"), "nor this"
 """
-    found = {texts_of(message) for message in texts(code(tmp_path, source)) if message.id}
+    found = {
+        get_message_id(message)
+        for message in extract_messages(write_source_tree(tmp_path, source))
+        if message.id
+    }
     assert found == {
         ("outer {x}",),
         ("inner",),
@@ -266,22 +282,24 @@ c = Context("not ours"), "nor this"
         'Plural("{n} seat", "{n} seats", n=1), Plural("{n} seat", "{n} chairs", n=1)',
     ],
 )
-def test_what_nobody_could_translate_is_refused(tmp_path: Path, source: str) -> None:
-    with pytest.raises(Unreadable, match=r"commands/views\.py:1"):
-        texts(code(tmp_path, source))
+def test_untranslatable_text_is_rejected(tmp_path: Path, source: str) -> None:
+    with pytest.raises(ExtractionError, match=r"commands/views\.py:1"):
+        extract_messages(write_source_tree(tmp_path, source))
 
 
-def test_an_update_keeps_what_is_translated_and_nothing_else(tmp_path: Path) -> None:
+def test_update_keeps_only_translations_of_unchanged_texts(tmp_path: Path) -> None:
     old = Catalog(locale="fr", fuzzy=False)
     old.add("The poll is open.", "Le scrutin est ouvert.")
     old.add("This stays here.", "Ceci reste.")
     old.add("Nobody says this any more", "Plus personne ne dit cela")
     old.add(("{n} seat", "{n} seats"), ("{n} siège", "{n} sièges"))
     seats = 'Plural("{n} seat", "{n} seats", n=2)'
-    template = texts(
-        code(tmp_path, f'Text("The poll is open!"), Text("This stays here."), {seats}, Text("New")')
+    template = extract_messages(
+        write_source_tree(
+            tmp_path, f'Text("The poll is open!"), Text("This stays here."), {seats}, Text("New")'
+        )
     )
-    written = updated(old, template).decode()
+    written = update_catalog(old, template).decode()
     assert written == (
         'msgid ""\nmsgstr ""\n"Language: fr\\n"\n"Plural-Forms: nplurals=2; plural=(n > 1);\\n"\n'
         '"MIME-Version: 1.0\\n"\n"Content-Type: text/plain; charset=utf-8\\n"\n'
@@ -292,4 +310,4 @@ def test_an_update_keeps_what_is_translated_and_nothing_else(tmp_path: Path) -> 
         '#, python-brace-format\nmsgid "{n} seat"\nmsgid_plural "{n} seats"\n'
         'msgstr[0] "{n} siège"\nmsgstr[1] "{n} sièges"\n\n'
     )
-    assert updated(read_po(io.BytesIO(written.encode()), locale="fr"), template).decode() == written
+    assert update_catalog(read_po(io.BytesIO(written.encode()), locale="fr"), template).decode() == written

@@ -15,124 +15,130 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.program import ROOT, environment, free_port, piped
+from tests.support.program import ROOT, get_free_port, make_environment, start_piped_program
 
 DOCKERFILE = ROOT / "Dockerfile"
 UNIT = ROOT / "docs" / "deploy" / "convenor.service"
-NAME = "convenor-test"
-LONGEST = 540
+CONTAINER_NAME = "convenor-test"
+STEP_TIMEOUT_SECONDS = 540
 """Timeout for one container command. The first one pulls the base image and installs all packages."""
-PATIENCE = 60
+STARTUP_TIMEOUT_SECONDS = 60
 
-MAIL = {
+EMAIL_SETTINGS = {
     "CONVENOR_SMTP_URL": "smtp://127.0.0.1:9",
     "CONVENOR_MAIL_FROM": "bot@example.org",
     "CONVENOR_SECRET_KEY": "k" * 32,
 }
 """Settings for one platform. Without any, only the playground would start."""
 
-Run = Callable[[Sequence[str]], int]
+CommandRunner = Callable[[Sequence[str]], int]
 """A function that runs a command in Convenor's environment and returns its exit code."""
 
 
-def steps(kind: str) -> list[str]:
+def list_instructions(kind: str) -> list[str]:
     return re.findall(rf"^{kind} (.*)$", DOCKERFILE.read_text("utf-8"), re.MULTILINE)
 
 
-def listed(kind: str) -> list[str]:
+def parse_exec_form(kind: str) -> list[str]:
     """Return the arguments of a Dockerfile instruction that is written as a JSON array."""
-    return list(map(str, json.loads(steps(kind)[0].removeprefix("CMD "))))
+    return list(map(str, json.loads(list_instructions(kind)[0].removeprefix("CMD "))))
 
 
-def code(*words: str | Path) -> int:
+def run_command(*args: str | Path) -> int:
     """Run a command and return its exit code. Its output is shown if the test fails."""
-    return subprocess.run(words, cwd=ROOT, timeout=LONGEST, check=False).returncode
+    return subprocess.run(args, cwd=ROOT, timeout=STEP_TIMEOUT_SECONDS, check=False).returncode
 
 
-def engine() -> str:
+def get_container_engine() -> str:
     """Return "docker" or "podman", or skip the test if neither works."""
-    base = steps("FROM")[0]
+    base = list_instructions("FROM")[0]
     for name in ("docker", "podman"):
-        if shutil.which(name) and code(name, "run", "--rm", base, "python", "--version") == 0:
+        if shutil.which(name) and run_command(name, "run", "--rm", base, "python", "--version") == 0:
             return name
     pytest.skip(f"Neither docker nor podman can run {base} here.")
 
 
-def answers(run: Run) -> None:
+def assert_healthy(run: CommandRunner) -> None:
     """Wait for the health check to pass, then assert that `convenor check` succeeds."""
-    deadline = time.monotonic() + PATIENCE
-    while run(listed("HEALTHCHECK")) != 0:
+    deadline = time.monotonic() + STARTUP_TIMEOUT_SECONDS
+    while run(parse_exec_form("HEALTHCHECK")) != 0:
         assert time.monotonic() < deadline, "it does not answer"
         time.sleep(0.5)  # Each health check starts a process.
-    assert run([*listed("ENTRYPOINT"), "check"]) == 0
+    assert run([*parse_exec_form("ENTRYPOINT"), "check"]) == 0
 
 
-@pytest.mark.timeout(2 * LONGEST)
+@pytest.mark.timeout(2 * STEP_TIMEOUT_SECONDS)
 def test_the_container_starts() -> None:
-    name = engine()
-    assert code(name, "build", "--tag", NAME, ".") == 0
-    assert code(name, "run", "--detach", "--name", NAME, NAME) == 0
+    name = get_container_engine()
+    assert run_command(name, "build", "--tag", CONTAINER_NAME, ".") == 0
+    assert run_command(name, "run", "--detach", "--name", CONTAINER_NAME, CONTAINER_NAME) == 0
     try:
-        answers(lambda args: code(name, "exec", NAME, *args))
+        assert_healthy(lambda args: run_command(name, "exec", CONTAINER_NAME, *args))
     finally:
-        code(name, "rm", "--force", NAME)
+        run_command(name, "rm", "--force", CONTAINER_NAME)
 
 
 def test_the_build_context_has_only_what_the_dockerfile_copies() -> None:
     rules = re.findall(r"^[^#\n].*", (ROOT / ".dockerignore").read_text("utf-8"), re.MULTILINE)
     assert rules[0] == "*"
     assert {rule[1:] for rule in rules if rule.startswith("!")} == {
-        instruction.split()[0] for instruction in steps("COPY")
+        instruction.split()[0] for instruction in list_instructions("COPY")
     }
 
 
 @pytest.mark.slow
-def test_the_container_has_all_that_convenor_needs(tmp_path: Path) -> None:
+def test_dockerfile_copies_everything_that_convenor_needs(tmp_path: Path) -> None:
     """Follow the Dockerfile without a container, using only its files, environment and command.
 
     The packages are those of the test environment, which come from the same lock file.
     """
-    program, data, port = tmp_path / "convenor", tmp_path / "data", str(free_port())
+    program, data, port = tmp_path / "convenor", tmp_path / "data", str(get_free_port())
     data.mkdir()
     program.mkdir()
-    for instruction in steps("COPY"):
+    for instruction in list_instructions("COPY"):
         source, target = instruction.split()
         copy = shutil.copytree if (ROOT / source).is_dir() else shutil.copy
         copy(ROOT / source, program / target)
-    variables = dict(pair.split("=") for pair in steps("ENV")[0].split())
+    variables = dict(pair.split("=") for pair in list_instructions("ENV")[0].split())
     variables = {name: value.replace("/convenor", str(program)) for name, value in variables.items()}
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
-    env = environment(data, **variables, PATH=path, CONVENOR_WEB_PORT=port)
+    env = make_environment(data, **variables, PATH=path, CONVENOR_WEB_PORT=port)
 
     def with_port(args: Sequence[str]) -> list[str]:
         return [word.replace("8321", port) for word in args]
 
-    command = with_port(listed("ENTRYPOINT") + listed("CMD"))
+    command = with_port(parse_exec_form("ENTRYPOINT") + parse_exec_form("CMD"))
     with subprocess.Popen(command, cwd=data, env=env, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert any("http://" in line for line in process.stdout or ())  # The server is now listening.
-            answers(lambda args: subprocess.run(with_port(args), cwd=data, env=env, check=False).returncode)
+            assert_healthy(
+                lambda args: subprocess.run(with_port(args), cwd=data, env=env, check=False).returncode
+            )
         finally:
             process.terminate()
 
 
-def test_it_writes_only_into_its_data_folder(tmp_path: Path) -> None:
+def test_server_writes_only_to_its_data_directory(tmp_path: Path) -> None:
     """Everything else can then be read-only, as in docs/deploy."""
     folders = {name: tmp_path / name for name in ("HOME", "TMPDIR", "data")}
     for folder in folders.values():
         folder.mkdir()
-    port = str(free_port())
-    env = MAIL | {name: str(folders[name]) for name in ("HOME", "TMPDIR")} | {"CONVENOR_WEB_PORT": port}
-    with piped("run", folder=folders["data"], terminal=None, **env) as running:
+    port = str(get_free_port())
+    env = (
+        EMAIL_SETTINGS
+        | {name: str(folders[name]) for name in ("HOME", "TMPDIR")}
+        | {"CONVENOR_WEB_PORT": port}
+    )
+    with start_piped_program("run", folder=folders["data"], terminal=None, **env) as running:
         assert any("http://" in line for line in running.stdout)  # The server is now listening.
-        assert code(*(word.replace("8321", port) for word in listed("HEALTHCHECK"))) == 0
+        assert run_command(*(word.replace("8321", port) for word in parse_exec_form("HEALTHCHECK"))) == 0
         running.process.terminate()
-        running.process.finish(PATIENCE)
+        running.process.wait_blocking(STARTUP_TIMEOUT_SECONDS)
     written = {path.relative_to(tmp_path).parts[0] for path in tmp_path.rglob("*") if path.is_file()}
     assert written == {"data"}
 
 
-def test_systemd_can_end_it(tmp_path: Path) -> None:
+def test_systemd_unit_expects_the_exit_code_after_sigterm(tmp_path: Path) -> None:
     unit = ConfigParser(interpolation=None)
     unit.read(UNIT)
     service = unit["Service"]
@@ -140,14 +146,14 @@ def test_systemd_can_end_it(tmp_path: Path) -> None:
     assert program == "/srv/convenor/.venv/bin/convenor"
     assert service["WorkingDirectory"] == f"/var/lib/{service['StateDirectory']}", "all else is read-only"
     assert (service["ProtectSystem"], "ReadWritePaths" in service) == ("strict", False)
-    with piped(*args, folder=tmp_path, CONVENOR_WEB_PORT=str(free_port())) as running:
+    with start_piped_program(*args, folder=tmp_path, CONVENOR_WEB_PORT=str(get_free_port())) as running:
         assert any("http://" in line for line in running.stdout)  # The server is now listening.
         running.process.terminate()
-        assert running.process.finish(PATIENCE) == int(service["SuccessExitStatus"])
+        assert running.process.wait_blocking(STARTUP_TIMEOUT_SECONDS) == int(service["SuccessExitStatus"])
 
 
 @pytest.mark.skipif(shutil.which("systemd-analyze") is None, reason="there is no systemd")
-def test_systemd_understands_the_unit(tmp_path: Path) -> None:
+def test_systemd_accepts_the_unit(tmp_path: Path) -> None:
     unit = tmp_path / UNIT.name
     unit.write_text(UNIT.read_text("utf-8").replace("/srv/convenor/.venv/bin/convenor", "/bin/true"))
     checked = subprocess.run(["systemd-analyze", "verify", unit], capture_output=True, text=True, check=False)

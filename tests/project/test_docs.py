@@ -26,26 +26,32 @@ from urllib.parse import unquote
 import pytest
 from pydantic import SecretStr
 
-from adapters.console.layout import transcript
-from adapters.console.play import perform
-from adapters.console.script import Says, parse_script
+from adapters.console.layout import format_step
+from adapters.console.play import run_script_line
+from adapters.console.script import CommandLine, parse_script
 from adapters.console.simulation import Simulation, StepResult
-from adapters.console.users import MAIN
+from adapters.console.users import MAIN_CHANNEL
 from bot.app import arguments
 from bot.errors import ErrorCode
 from bot.framework.signature import get_signature
 from bot.frozen import frozen
-from bot.parse.command_finder import map_names
-from bot.settings import NAMES, Settings
+from bot.parse.command_finder import map_command_names
+from bot.settings import FIELDS_BY_VARIABLE, Settings
 from bot.system import VirtualClock
 from commands import FEATURES
-from docs.commands import LINK, PAGE, SLACK, new_app, page
-from tests.support.harness import START, everything
-from tests.support.parsing import parse
+from docs.commands import (
+    COMMANDS_PAGE,
+    NEW_APP_LINK_PATTERN,
+    SLACK_GUIDE,
+    make_new_app_url,
+    render_commands_page,
+)
+from tests.support.harness import START, make_app
+from tests.support.parsing import parse_line
 from tests.support.postgres_plugin import ALL_ON_POSTGRES, REQUIRE_POSTGRES
-from tests.support.program import convenor
-from tests.support.sqlite_pool import KeptFile
-from tests.support.table_cases import each_row
+from tests.support.program import run_convenor
+from tests.support.sqlite_pool import SqlitePool
+from tests.support.table_cases import parametrize_rows
 
 ROOT = Path(__file__).parents[2]
 DOCUMENTS = [
@@ -60,25 +66,25 @@ _FENCE = re.compile(r"^```(\w*)[^\n]*\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 _CODE = re.compile(r"`([^`\n]+)`")
 _LINK = re.compile(r'!?\[[^\]]*\]\(([^)\s]+)\)|src(?:set)?="([^"]+)"')
 _REFUSED = re.compile(r"# refused: (\w+)")
-RUN = ("play", "console")
-TERMINAL = ("as", "in", "time", "quit", "wg")
+RUNNABLE_BLOCKS = ("play", "console")
+CONSOLE_COMMANDS = ("as", "in", "time", "quit", "wg")
 """Commands that only the console has, and the root command that may precede any other."""
-FOR_TESTS = (ALL_ON_POSTGRES, REQUIRE_POSTGRES, "CONVENOR_CONTRACTS")
+TEST_VARIABLES = (ALL_ON_POSTGRES, REQUIRE_POSTGRES, "CONVENOR_CONTRACTS")
 """Environment variables that only the tests read."""
 
 
-def name_of(document: Path) -> str:
+def get_relative_path(document: Path) -> str:
     return str(document.relative_to(ROOT))
 
 
-each_document = each_row("document", DOCUMENTS)
+each_document = parametrize_rows("document", DOCUMENTS)
 
 
 # Blocks
 
 
 @frozen
-class Block:
+class CodeBlock:
     """A fenced code block. `line` is the number of its first line of content."""
 
     kind: str
@@ -87,10 +93,11 @@ class Block:
 
 
 @cache
-def blocks(document: Path) -> list[Block]:
+def list_blocks(document: Path) -> list[CodeBlock]:
     text = document.read_text(encoding="utf-8")
     fenced = (
-        Block(match[1], match[2], text.count("\n", 0, match.start(2)) + 1) for match in _FENCE.finditer(text)
+        CodeBlock(match[1], match[2], text.count("\n", 0, match.start(2)) + 1)
+        for match in _FENCE.finditer(text)
     )
     return [
         part
@@ -99,25 +106,25 @@ def blocks(document: Path) -> list[Block]:
     ]
 
 
-def split_transcript(block: Block) -> Iterator[Block]:
+def split_transcript(block: CodeBlock) -> Iterator[CodeBlock]:
     """Yield a `play` block for each command, and a `text` block for each excerpt of its reply."""
     for number, line in enumerate(block.text.splitlines(), block.line):
-        yield Block("text" if line.startswith(" ") else "play", line, number)
+        yield CodeBlock("text" if line.startswith(" ") else "play", line, number)
 
 
 @cache
-def prose(document: Path) -> str:
+def read_prose(document: Path) -> str:
     return _FENCE.sub("", document.read_text(encoding="utf-8"))
 
 
-def with_blocks(kind: str) -> list[Path]:
-    return [document for document in DOCUMENTS if any(block.kind == kind for block in blocks(document))]
+def list_documents_with(kind: str) -> list[Path]:
+    return [document for document in DOCUMENTS if any(block.kind == kind for block in list_blocks(document))]
 
 
-def conversations(document: Path) -> Iterator[list[Block]]:
+def iter_conversations(document: Path) -> Iterator[list[CodeBlock]]:
     """Yield each conversation of a document: its `play` blocks and their expected output."""
-    conversation: list[Block] = []
-    for block in blocks(document):
+    conversation: list[CodeBlock] = []
+    for block in list_blocks(document):
         if block.kind == "play" and block.text.startswith("# fresh") and conversation:
             yield conversation
             conversation = []
@@ -127,40 +134,42 @@ def conversations(document: Path) -> Iterator[list[Block]]:
         yield conversation
 
 
-def squeezed(text: str) -> str:
+def collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
-def shows(printed: str, block: Block, document: Path) -> None:
+def assert_output_matches(printed: str, block: CodeBlock, document: Path) -> None:
     """Assert that the excerpts in a `text` block occur in the output, in order."""
-    rest = squeezed(printed)
+    rest = collapse_whitespace(printed)
     for piece in re.split(r"^ *… *$", block.text, flags=re.MULTILINE):
-        expected = squeezed(piece)
-        assert expected, f"{name_of(document)}:{block.line} leaves out what nothing stands beside"
+        expected = collapse_whitespace(piece)
+        assert expected, f"{get_relative_path(document)}:{block.line} leaves out what nothing stands beside"
         _, found, rest = rest.partition(expected)
         assert found == expected, (
-            f"{name_of(document)}:{block.line} shows\n{expected}\nand it prints\n{squeezed(printed)}"
+            f"{get_relative_path(document)}:{block.line} shows\n{expected}\nand it prints\n{collapse_whitespace(printed)}"
         )
 
 
-@pytest.mark.parametrize("document", with_blocks("play"), ids=name_of)
-async def test_conversations_happen_as_they_are_shown(document: Path, kept_file: KeptFile) -> None:
-    for conversation in conversations(document):
-        with kept_file.story() as url:
-            stage = Simulation(partial(everything, url), VirtualClock(START))
+@pytest.mark.parametrize("document", list_documents_with("play"), ids=get_relative_path)
+async def test_documented_conversations_produce_the_shown_output(
+    document: Path, kept_file: SqlitePool
+) -> None:
+    for conversation in iter_conversations(document):
+        with kept_file.activate() as url:
+            stage = Simulation(partial(make_app, url), VirtualClock(START))
             await stage.open()
             printed = ""
             try:
                 for block in conversation:
                     if block.kind == "play":
-                        printed = await played(stage, block, document)
+                        printed = await play_block(stage, block, document)
                     else:
-                        shows(printed, block, document)
+                        assert_output_matches(printed, block, document)
             finally:
                 await stage.close()
 
 
-async def played(stage: Simulation, block: Block, document: Path) -> str:
+async def play_block(stage: Simulation, block: CodeBlock, document: Path) -> str:
     """Play a block and return its output."""
     printed: list[str] = []
     step: StepResult | None = None
@@ -170,35 +179,41 @@ async def played(stage: Simulation, block: Block, document: Path) -> str:
             expected = refused[1]
             continue
         lines, errors = parse_script(raw_line)
-        assert not errors, f"{name_of(document)}:{number}: {errors[0][1]}"
+        assert not errors, f"{get_relative_path(document)}:{number}: {errors[0][1]}"
         if not lines and raw_line != "# end":
             continue
         if step is not None:
             code = step.code.value if step.code else None
-            assert code == expected, f"{name_of(document)}, before line {number}: {step.said}\n{step.text}"
+            assert code == expected, (
+                f"{get_relative_path(document)}, before line {number}: {step.line}\n{step.text}"
+            )
         expected = None
         for line in lines:
-            step = await perform(stage, line)
-            channel = line.channel if isinstance(line, Says) else MAIN
-            printed.append(transcript(step, channel, first=False))
+            step = await run_script_line(stage, line)
+            channel = line.channel if isinstance(line, CommandLine) else MAIN_CHANNEL
+            printed.append(format_step(step, channel, is_first=False))
     return "".join(printed)
 
 
 @each_document
-def test_text_is_what_something_printed(document: Path) -> None:
+def test_every_text_block_follows_a_runnable_block(document: Path) -> None:
     before = ""
-    for block in blocks(document):
+    for block in list_blocks(document):
         if block.kind == "text":
-            assert before in RUN, f"{name_of(document)}:{block.line} shows what nothing printed"
-        elif block.kind in RUN:
+            assert before in RUNNABLE_BLOCKS, (
+                f"{get_relative_path(document)}:{block.line} shows what nothing printed"
+            )
+        elif block.kind in RUNNABLE_BLOCKS:
             before = block.kind
 
 
-@pytest.mark.parametrize("document", with_blocks("console"), ids=name_of)
-def test_the_terminal_answers_as_it_is_shown(document: Path, tmp_path: Path) -> None:
-    expected = [block for block in blocks(document) if block.kind in (*RUN, "text")]
+@pytest.mark.parametrize("document", list_documents_with("console"), ids=get_relative_path)
+def test_console_examples_produce_the_shown_output(document: Path, tmp_path: Path) -> None:
+    expected = [block for block in list_blocks(document) if block.kind in (*RUNNABLE_BLOCKS, "text")]
     stdin = "".join(block.text for block in expected if block.kind == "console")
-    result = convenor("console", "--database", f"sqlite:///{tmp_path}/c.db", typed=stdin, folder=tmp_path)
+    result = run_convenor(
+        "console", "--database", f"sqlite:///{tmp_path}/c.db", input_text=stdin, folder=tmp_path
+    )
     assert result.returncode == 0, result.stderr
     assert not result.stderr
     for refused in ("Nothing was changed", "You typed:", "is needed", "in sight", "with a slash"):
@@ -208,32 +223,32 @@ def test_the_terminal_answers_as_it_is_shown(document: Path, tmp_path: Path) -> 
         if block.kind != "text":
             kind = block.kind
         elif kind == "console":
-            shows(result.stdout, block, document)
+            assert_output_matches(result.stdout, block, document)
 
 
 # Names
 
 
-def test_the_table_of_commands_is_up_to_date() -> None:
-    committed = PAGE.read_text(encoding="utf-8")
-    assert committed == page(), "to write the page: .venv/bin/python -m docs.commands"
+def test_command_reference_is_up_to_date() -> None:
+    committed = COMMANDS_PAGE.read_text(encoding="utf-8")
+    assert committed == render_commands_page(), "to write the page: .venv/bin/python -m docs.commands"
 
 
-def test_the_link_that_makes_the_app_in_slack_is_up_to_date() -> None:
-    (committed,) = LINK.findall(SLACK.read_text(encoding="utf-8"))
-    assert committed == f"[new-app]: {new_app()}", "to write it: .venv/bin/python -m docs.commands"
+def test_slack_app_creation_link_is_up_to_date() -> None:
+    (committed,) = NEW_APP_LINK_PATTERN.findall(SLACK_GUIDE.read_text(encoding="utf-8"))
+    assert committed == f"[new-app]: {make_new_app_url()}", "to write it: .venv/bin/python -m docs.commands"
     manifest = json.loads(unquote(committed.partition("manifest_json=")[2]))
     assert manifest["settings"]["socket_mode_enabled"]
 
 
-ELSEWHERE = {"/wg", "/invite @Convenor", "/healthz", "/readyz", "/metrics", "/slack"}
+NON_COMMAND_PATHS = {"/wg", "/invite @Convenor", "/healthz", "/readyz", "/metrics", "/slack"}
 """The root command, one of Slack's own commands, and HTTP paths."""
 
 
-def code(document: Path) -> Iterator[str]:
+def iter_code(document: Path) -> Iterator[str]:
     """Yield a document's inline code and the lines of its shell blocks."""
-    yield from _CODE.findall(prose(document))
-    for block in blocks(document):
+    yield from _CODE.findall(read_prose(document))
+    for block in list_blocks(document):
         if block.kind == "sh":
             yield from block.text.splitlines()
 
@@ -247,46 +262,53 @@ def test_typed_examples_are_exact(document: Path) -> None:
         "CONTRIBUTING.md",
     ):
         return  # These also show what does not run.
-    for line in code(document):
+    for line in iter_code(document):
         line = re.sub(r"^\w+(?: #[\w-]+| dm)?: ", "", line)
         if (
             re.match(r"/(?!command |wg …)[a-z]+ ", line)
-            and line.split()[0][1:] not in TERMINAL
-            and line not in ELSEWHERE
+            and line.split()[0][1:] not in CONSOLE_COMMANDS
+            and line not in NON_COMMAND_PATHS
         ):
-            prepared = parse(line)
+            prepared = parse_line(line)
             assert (prepared.unbound, prepared.is_exact) == ("", True), line
 
 
 @each_document
-def test_commands_that_are_named_exist(document: Path) -> None:
+def test_documented_commands_exist(document: Path) -> None:
     commands = [handles.command for feature in FEATURES for handles in feature.commands]
-    paths = {name for command in commands for name in map_names(get_signature(command))}
+    paths = {name for command in commands for name in map_command_names(get_signature(command))}
     nouns = {path.partition(" ")[0] for path in paths}
-    for line in code(document):
+    for line in iter_code(document):
         line = line.replace("/wg ", "/", 1)
         first, second = [*line[1:].split(), "", ""][:2]
-        if not line.startswith("/") or not first.isalpha() or first in TERMINAL or line in ELSEWHERE:
+        if (
+            not line.startswith("/")
+            or not first.isalpha()
+            or first in CONSOLE_COMMANDS
+            or line in NON_COMMAND_PATHS
+        ):
             continue
         assert f"{first} {second}" in paths or first in paths or line[1:] in nouns, (
-            f"{name_of(document)} names {line}"
+            f"{get_relative_path(document)} names {line}"
         )
 
 
 @each_document
-def test_subcommands_and_targets_that_are_named_exist(document: Path) -> None:
+def test_documented_subcommands_and_make_targets_exist(document: Path) -> None:
     targets = set(re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
-    for line in code(document):
+    for line in iter_code(document):
         for target in re.findall(r"(?:^|[ ;&])make ([a-z-]+)", line):
-            assert target in targets, f"{name_of(document)} names make {target}"
+            assert target in targets, f"{get_relative_path(document)} names make {target}"
         if called := re.match(r"(?:[A-Z_]+=\S+ )?(?:\.venv/bin/)?convenor (.*)", line):
-            assert can_be_read(shlex.split(called[1], comments=True)), f"{name_of(document)} names {line}"
+            assert is_valid_command_line(shlex.split(called[1], comments=True)), (
+                f"{get_relative_path(document)} names {line}"
+            )
 
 
-def can_be_read(words: list[str]) -> bool:
+def is_valid_command_line(args: list[str]) -> bool:
     """Return whether the `convenor` program accepts these arguments."""
     try:
-        arguments.read(words)
+        arguments.parse_arguments(args)
     except SystemExit as error:
         return error.code == 0
     return True
@@ -294,39 +316,41 @@ def can_be_read(words: list[str]) -> bool:
 
 def test_every_setting_is_documented_with_its_default() -> None:
     operator = (ROOT / "docs/guides/operator.md").read_text(encoding="utf-8")
-    for variable, name in NAMES.items():
+    for variable, name in FIELDS_BY_VARIABLE.items():
         found = re.findall(rf"^\| `{variable}` \| (.*?) \|", operator, re.MULTILINE)
         default = Settings.model_fields[name].default
         value = default.get_secret_value() if isinstance(default, SecretStr) else default
         assert found == ["none" if value is None else f"`{value}`"], variable
 
 
-def test_what_programs_read_is_documented() -> None:
+def test_json_keys_and_error_codes_are_documented() -> None:
     listed = re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/play.md").read_text(encoding="utf-8"), re.MULTILINE)
     keys = list(StepResult(START, None, "restart", True, None, "", ()).to_json())
     assert [name for name in listed if name != "restart"] == [*keys, *ErrorCode]
 
 
 @each_document
-def test_variables_that_are_named_exist(document: Path) -> None:
-    for line in code(document):
+def test_documented_environment_variables_exist(document: Path) -> None:
+    for line in iter_code(document):
         for variable in re.findall(r"\b(?:CONVENOR|SLACK|DISCORD)_[A-Z_]+\b", line):
-            assert variable in NAMES or variable in FOR_TESTS, f"{name_of(document)} names {variable}"
+            assert variable in FIELDS_BY_VARIABLE or variable in TEST_VARIABLES, (
+                f"{get_relative_path(document)} names {variable}"
+            )
 
 
 @each_document
-def test_links_lead_somewhere(document: Path) -> None:
-    for link in map("".join, _LINK.findall(prose(document))):
+def test_internal_links_resolve(document: Path) -> None:
+    for link in map("".join, _LINK.findall(read_prose(document))):
         if link.startswith(("https://", "http://")):
             continue
         path, _, anchor = link.partition("#")
         target = (document.parent / path).resolve() if path else document
-        assert target.exists(), f"{name_of(document)} links to {link}"
-        assert not anchor or anchor in places(target), f"{name_of(document)} links to {link}"
+        assert target.exists(), f"{get_relative_path(document)} links to {link}"
+        assert not anchor or anchor in list_anchors(target), f"{get_relative_path(document)} links to {link}"
 
 
 def test_every_page_and_picture_is_linked() -> None:
-    texts = {document: prose(document) for document in DOCUMENTS}
+    texts = {document: read_prose(document) for document in DOCUMENTS}
     linked = {
         (document.parent / "".join(link).partition("#")[0]).resolve()
         for document, text in texts.items()
@@ -335,10 +359,10 @@ def test_every_page_and_picture_is_linked() -> None:
     pages = [document for document in DOCUMENTS if document.parent != ROOT and document.parent not in linked]
     pictures = [file for ending in ("svg", "webp") for file in (ROOT / "docs").rglob(f"*.{ending}")]
     assert pictures
-    assert [name_of(file) for file in (*pages, *pictures) if file not in linked] == []
+    assert [get_relative_path(file) for file in (*pages, *pictures) if file not in linked] == []
 
 
-MOST_WORDS = 25
+MAX_SENTENCE_WORDS = 25
 _SENTENCE = re.compile(r"(?<=[.!?:;])[\"”’)*]*\s+|\n\n|\n *[-|#0-9]|\|")
 
 
@@ -349,15 +373,15 @@ def test_sentences_are_short_and_plain(document: Path) -> None:
         return
     too_long = [
         sentence
-        for sentence in _SENTENCE.split(_CODE.sub("code", prose(document)))
-        if len(re.findall(r"[^\s–—·]+", sentence)) > MOST_WORDS
+        for sentence in _SENTENCE.split(_CODE.sub("code", read_prose(document)))
+        if len(re.findall(r"[^\s–—·]+", sentence)) > MAX_SENTENCE_WORDS
     ]
-    assert too_long == [], name_of(document)
+    assert too_long == [], get_relative_path(document)
 
 
-def places(document: Path) -> set[str]:
+def list_anchors(document: Path) -> set[str]:
     """Return the anchors of a document's headings."""
-    headings = re.findall(r"^#+ (.*)$", prose(document), re.MULTILINE)
+    headings = re.findall(r"^#+ (.*)$", read_prose(document), re.MULTILINE)
     return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
@@ -367,7 +391,7 @@ def places(document: Path) -> set[str]:
 _STEP = re.compile(
     r"^\*\*(?:\d\. `([\w/.]+)`|Test it\*\*).*?^```python\n(.*?)^```$", re.DOTALL | re.MULTILINE
 )
-_MADE = """
+_RECIPE_SCRIPT = """
 import sys
 import pytest
 from storage.migrations.__main__ import main
@@ -375,7 +399,7 @@ main("Notes")
 plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout -p no:cacheprovider"
 sys.exit(pytest.main(["-q", *plugins.split(), *sys.argv[1:]]))
 """
-_AFTER_THE_RECIPE = (
+_RECIPE_TESTS = (
     "tests/commands/note/test_notes.py",
     "tests/project/test_source_tree.py::test_a_command_of_several_words_names_its_feature",
     "tests/commands/general/account/test_help_views.py",
@@ -401,7 +425,7 @@ def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
     listed = features.read_text(encoding="utf-8").replace("digests, polls,", "digests, note, polls,")
     features.write_text(listed.replace("    polls.feature,\n", "    polls.feature,\n    note.feature,\n"))
     result = subprocess.run(
-        [sys.executable, "-P", "-c", _MADE, *_AFTER_THE_RECIPE],
+        [sys.executable, "-P", "-c", _RECIPE_SCRIPT, *_RECIPE_TESTS],
         cwd=tmp_path,
         env={**os.environ, "PYTHONPATH": str(tmp_path), "CONVENOR_REQUIRE_POSTGRES": ""},
         capture_output=True,

@@ -7,20 +7,22 @@ from typing import Any
 import pytest
 
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading
-from bot.i18n import RelativeTime, Text, verbatim
+from bot.i18n import RelativeTime, Text, verbatim_text
 from tests.support import expected_views
-from tests.support.expected_views import as_in_book
+from tests.support.expected_views import assert_matches_view
 from tests.support.harness import START
 
 QUESTION = "Send the draft report?"
 
 
-def card(*labels: str, small: str = "From Ana.") -> tuple[Block, ...]:
-    buttons = ButtonRow(tuple(Button(verbatim(label), "poll vote", (("choice", label),)) for label in labels))
-    line = Text(
-        "Closes {closes}. {n} of {m} voted. {small}", closes=RelativeTime(START), n=7, m=12, small=small
+def make_card(*labels: str, footnote: str = "From Ana.") -> tuple[Block, ...]:
+    buttons = ButtonRow(
+        tuple(Button(verbatim_text(label), "poll vote", (("choice", label),)) for label in labels)
     )
-    return Heading(verbatim(QUESTION)), buttons, Footnote(line, "P-1")
+    line = Text(
+        "Closes {closes}. {n} of {m} voted. {small}", closes=RelativeTime(START), n=7, m=12, small=footnote
+    )
+    return Heading(verbatim_text(QUESTION)), buttons, Footnote(line, "P-1")
 
 
 VALUES: dict[str, Any] = {
@@ -33,25 +35,27 @@ VALUES: dict[str, Any] = {
 }
 
 
-def test_what_reads_as_the_book_has_it_passes() -> None:
-    as_in_book("poll-yesno", card("Yes", "No", "Abstain", "Details"), **VALUES)
+def test_matching_view_passes() -> None:
+    assert_matches_view("poll-yesno", make_card("Yes", "No", "Abstain", "Details"), **VALUES)
 
 
-def test_another_order_or_word_is_noticed() -> None:
+def test_different_order_or_wording_fails() -> None:
     with pytest.raises(AssertionError):
-        as_in_book("poll-yesno", card("No", "Yes", "Abstain", "Details"), **VALUES)
+        assert_matches_view("poll-yesno", make_card("No", "Yes", "Abstain", "Details"), **VALUES)
     with pytest.raises(AssertionError):
-        as_in_book("poll-yesno", card("Yes", "No", "Abstain", "Details", small="Majority vote."), **VALUES)
+        assert_matches_view(
+            "poll-yesno", make_card("Yes", "No", "Abstain", "Details", footnote="Majority vote."), **VALUES
+        )
 
 
-def test_words_are_counted_as_people_read_them() -> None:
-    shown = expected_views.payloads(card("Yes", "No", "Abstain", "Details"))
-    assert {platform: expected_views.words(texts, [QUESTION]) for platform, texts in shown.items()} == {
+def test_words_are_counted_as_displayed() -> None:
+    shown = expected_views.list_payload_texts(make_card("Yes", "No", "Abstain", "Details"))
+    assert {platform: expected_views.count_words(texts, [QUESTION]) for platform, texts in shown.items()} == {
         "slack": 15,
         "discord": 15,
     }
 
 
-def test_every_surface_has_a_name_and_a_line() -> None:
-    assert len(expected_views.surfaces()) > 60
-    assert all(surface.lines for surface in expected_views.surfaces().values())
+def test_every_expected_view_has_content() -> None:
+    assert len(expected_views.load_expected_views()) > 60
+    assert all(surface.lines for surface in expected_views.load_expected_views().values())

@@ -15,47 +15,45 @@ import pytest
 
 from bot.addresses import AccountRef
 from bot.app import plugins
-from bot.engine.platform import SettingsError
+from bot.engine.platform import PlatformSettingsError
 from bot.models.interactions import PlatformCapabilities
-from tests.support.program import ROOT, WORDS, environment, free_port
+from tests.support.program import PROGRAM_COMMAND, ROOT, get_free_port, make_environment
 
 GUIDE = ROOT / "docs" / "guides" / "extending.md"
 _FILE = re.compile(r"^\*\*`([\w/.]+)`\*\*\n\n```\w+\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 
 
-def install(folder: Path, points: dict[str, dict[str, str]]) -> None:
+def install_entry_points(folder: Path, entry_points: dict[str, dict[str, str]]) -> None:
     """Write the package metadata from which Python discovers entry points, as pip would."""
     dist_info = folder / "convenor_pager-1.0.dist-info"
     dist_info.mkdir()
     (dist_info / "METADATA").write_text("Metadata-Version: 2.1\nName: convenor-pager\nVersion: 1.0\n")
     groups = (
         f"[{group}]\n" + "".join(f"{name} = {value}\n" for name, value in named.items())
-        for group, named in points.items()
+        for group, named in entry_points.items()
     )
     (dist_info / "entry_points.txt").write_text("".join(groups))
 
 
-def posts(folder: Path) -> str:
+def read_posts(folder: Path) -> str:
     return "".join(post.read_text("utf-8") for post in folder.glob("*.txt"))
 
 
-async def test_the_package_of_the_guide_adds_a_platform_and_a_feature(
-    tmp_path: Path, database_url: str
-) -> None:
+async def test_example_package_adds_a_platform_and_a_feature(tmp_path: Path, database_url: str) -> None:
     files = dict(_FILE.findall(GUIDE.read_text("utf-8")))
-    install(tmp_path, tomllib.loads(files.pop("pyproject.toml"))["project"]["entry-points"])
+    install_entry_points(tmp_path, tomllib.loads(files.pop("pyproject.toml"))["project"]["entry-points"])
     (tmp_path / "convenor_pager").mkdir()
     for name, code in files.items():
         (tmp_path / name).write_text(code, "utf-8")
-    port, ids = free_port(), count()
+    port, ids = get_free_port(), count()
     settings = {
         "CONVENOR_WEB_PORT": str(port),
         "CONVENOR_DATABASE_URL": database_url,
         "PAGER_TOKEN": "secret",
     }
-    env = environment(tmp_path, PYTHONPATH=f"{ROOT}{os.pathsep}{tmp_path}", **settings)
+    env = make_environment(tmp_path, PYTHONPATH=f"{ROOT}{os.pathsep}{tmp_path}", **settings)
     program = await asyncio.create_subprocess_exec(
-        *WORDS, "run", cwd=tmp_path, env=env, stdout=asyncio.subprocess.PIPE
+        *PROGRAM_COMMAND, "run", cwd=tmp_path, env=env, stdout=asyncio.subprocess.PIPE
     )
     try:
         async with aiohttp.ClientSession(f"http://127.0.0.1:{port}") as web, asyncio.timeout(120):
@@ -79,7 +77,7 @@ async def test_the_package_of_the_guide_adds_a_platform_and_a_feature(
             assert await send_line("ana", "/thanks") == "Thanked 1 time."
             assert "thanks that you gave" in (await send_line("ana", "/privacy export")).lower()
             await send_line("ana", '/poll "Green tea?"')
-            while "Green tea?" not in posts(tmp_path):
+            while "Green tea?" not in read_posts(tmp_path):
                 assert program.returncode is None
                 await asyncio.sleep(0.05)
             assert "Green tea?" in await send_line("ana", "/inbox")
@@ -99,22 +97,26 @@ async def test_the_package_of_the_guide_adds_a_platform_and_a_feature(
         ("commands.action_items:feature", "there is a feature 'action' already"),
     ],
 )
-def test_a_package_that_cannot_be_used_is_named(
+def test_error_names_the_unusable_package(
     value: str, message: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    install(tmp_path, {plugins.FEATURES: {"odd": value}})
+    install_entry_points(tmp_path, {plugins.FEATURE_ENTRY_POINTS: {"odd": value}})
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
-    with pytest.raises(SettingsError, match=f"The package convenor-pager cannot be used: .*{message}"):
-        plugins.all_features.__wrapped__()
+    with pytest.raises(
+        PlatformSettingsError, match=f"The package convenor-pager cannot be used: .*{message}"
+    ):
+        plugins.load_features.__wrapped__()
 
 
-def test_a_package_that_is_called_like_a_feature_of_ours_is_told_so_before_it_is_loaded(
+def test_duplicate_feature_name_is_rejected_before_loading(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    install(tmp_path, {plugins.FEATURES: {"glossary": "its_tables_clash:feature"}})
+    install_entry_points(tmp_path, {plugins.FEATURE_ENTRY_POINTS: {"glossary": "its_tables_clash:feature"}})
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
-    with pytest.raises(SettingsError, match="a feature 'glossary' already, so this one needs another name"):
-        plugins.all_features.__wrapped__()
+    with pytest.raises(
+        PlatformSettingsError, match="a feature 'glossary' already, so this one needs another name"
+    ):
+        plugins.load_features.__wrapped__()
 
 
 class OptInPager:
@@ -130,8 +132,14 @@ class MisdeclaredPager:
 
 
 def test_third_party_platform_declares_capabilities(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    install(
-        tmp_path, {plugins.PLATFORMS: {"pager": f"{__name__}:OptInPager", "plain": f"{__name__}:PlainPager"}}
+    install_entry_points(
+        tmp_path,
+        {
+            plugins.PLATFORM_ENTRY_POINTS: {
+                "pager": f"{__name__}:OptInPager",
+                "plain": f"{__name__}:PlainPager",
+            }
+        },
     )
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
     capabilities = plugins.load_capabilities.__wrapped__()
@@ -141,7 +149,7 @@ def test_third_party_platform_declares_capabilities(tmp_path: Path, monkeypatch:
 
 
 def test_malformed_capabilities_are_rejected(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    install(tmp_path, {plugins.PLATFORMS: {"pager": f"{__name__}:MisdeclaredPager"}})
+    install_entry_points(tmp_path, {plugins.PLATFORM_ENTRY_POINTS: {"pager": f"{__name__}:MisdeclaredPager"}})
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
-    with pytest.raises(SettingsError, match="capabilities is not a PlatformCapabilities"):
+    with pytest.raises(PlatformSettingsError, match="capabilities is not a PlatformCapabilities"):
         plugins.load_capabilities.__wrapped__()

@@ -46,7 +46,7 @@ def project(tmp_path: Path) -> Path:
     return project
 
 
-def python_with_pip(folder: Path) -> Path:
+def write_python_wrapper(folder: Path) -> Path:
     """Write a Python wrapper that links our pip into new environments, saving five seconds each."""
     python, pip = folder / "python-with-pip", Path(sysconfig.get_path("purelib"), "pip")
     python.write_text(f"""#!/bin/sh
@@ -57,14 +57,14 @@ def python_with_pip(folder: Path) -> Path:
     return python
 
 
-def make(project: Path, *words: str) -> subprocess.CompletedProcess[str]:
+def run_make(project: Path, *args: str) -> subprocess.CompletedProcess[str]:
     """Run make in the project. The only available package is the wheel beside it."""
     inherited = {
         name: value for name, value in os.environ.items() if not name.startswith(("MAKE", "PIP_", "UV_"))
     }
     offline = {"PIP_CONFIG_FILE": os.devnull, "PIP_NO_INDEX": "1", "UV_OFFLINE": "1"}
     return subprocess.run(
-        ["make", f"PYTHON={python_with_pip(project.parent)}", *words],
+        ["make", f"PYTHON={write_python_wrapper(project.parent)}", *args],
         cwd=project,
         env=inherited | offline | {"PIP_FIND_LINKS": str(project.parent)},
         capture_output=True,
@@ -73,24 +73,24 @@ def make(project: Path, *words: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-def would_set_up(project: Path, *words: str) -> bool:
-    return "-m venv --clear" in make(project, "--dry-run", *words).stderr
+def would_set_up(project: Path, *args: str) -> bool:
+    return "-m venv --clear" in run_make(project, "--dry-run", *args).stderr
 
 
-def test_it_is_set_up_once(project: Path, tmp_path: Path) -> None:
+def test_setup_reruns_only_after_a_failure_or_a_lock_change(project: Path, tmp_path: Path) -> None:
     obstacle = project / ".venv"
     obstacle.touch()
-    failed = make(project, "setup")
+    failed = run_make(project, "setup")
     assert failed.returncode
     assert "The set-up did not finish" in failed.stderr
 
     obstacle.unlink()
-    repaired = make(project, "setup")
+    repaired = run_make(project, "setup")
     assert repaired.returncode == 0, repaired.stderr
     convenor = project / ".venv" / "bin" / "convenor"
     assert subprocess.check_output([convenor, "a  b"], cwd=tmp_path, text=True) == "Hello a  b\n"
 
-    again = make(project, "setup")
+    again = run_make(project, "setup")
     assert (again.returncode, again.stdout, again.stderr) == (0, "", "")
     assert not would_set_up(project, "run")
 
@@ -99,41 +99,39 @@ def test_it_is_set_up_once(project: Path, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("version", [None, "2, 7, 18", "3, 10, 99"])
-def test_a_python_that_is_too_old_or_missing_is_told(
-    project: Path, tmp_path: Path, version: str | None
-) -> None:
+def test_missing_or_old_python_is_reported(project: Path, tmp_path: Path, version: str | None) -> None:
     python = tmp_path / "python"
     if version:
         pretend = f"import sys; sys.version_info = ({version}); exec(sys.argv[2])"
         python.write_text(f"#!/bin/sh\nexec '{sys.executable}' -c '{pretend}' \"$@\"\n")
         python.chmod(0o755)
-    result = make(project, "run", f"PYTHON={python}")
+    result = run_make(project, "run", f"PYTHON={python}")
     assert result.returncode
     assert result.stderr.startswith("Convenor needs Python 3.11 or newer")
     assert not (project / ".venv").exists()
 
 
-def locked(lock: str) -> dict[str, str]:
+def read_locked_versions(lock: str) -> dict[str, str]:
     """Return the version of each package in a lock file."""
     return dict(re.findall(r"^([\w.-]+)==(\S+)", (ROOT / lock).read_text(), re.MULTILINE))
 
 
-def names(dependencies: list[str]) -> set[str]:
+def parse_package_names(dependencies: list[str]) -> set[str]:
     return {canonicalize_name(Requirement(dependency).name) for dependency in dependencies}
 
 
-def test_the_locks_were_made_after_the_last_change_of_the_dependencies() -> None:
+def test_lock_files_cover_the_declared_dependencies() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())
-    run, dev = map(locked, LOCKS)
-    assert names(project["project"]["dependencies"]) <= run.keys(), "run: make lock"
-    assert names(project["dependency-groups"]["dev"]) <= dev.keys(), "run: make lock"
+    run, dev = map(read_locked_versions, LOCKS)
+    assert parse_package_names(project["project"]["dependencies"]) <= run.keys(), "run: make lock"
+    assert parse_package_names(project["dependency-groups"]["dev"]) <= dev.keys(), "run: make lock"
     assert run.items() <= dev.items(), "those who develop must have all that runs"
 
 
 @pytest.mark.parametrize("lock", LOCKS)
-def test_a_lock_names_no_address(lock: str) -> None:
+def test_lock_file_contains_no_urls(lock: str) -> None:
     assert not re.search(r"://|--(extra-)?index|--find-links|--trusted| @ ", (ROOT / lock).read_text())
 
 
-def test_ci_can_be_started() -> None:
+def test_ci_script_is_executable() -> None:
     assert os.access(ROOT / ".ci" / "run", os.X_OK)

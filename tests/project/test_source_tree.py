@@ -20,28 +20,28 @@ from typing import Any, TypeVar
 import pytest
 
 from bot.addresses import AccountRef
-from bot.blocks import LINK
+from bot.blocks import LINK_PATH
 from bot.engine.dispatcher import ENGINE_PATHS, Engine
 from bot.framework.commands import Command, Permission, Scope
 from bot.framework.params import ChoiceParam, EntityParam
 from bot.framework.registry import Registry
-from bot.framework.signature import WINDOW
+from bot.framework.signature import OPEN_FORM_FLAG
 from bot.frozen import frozen
 from bot.i18n import Code, Text
 from bot.i18n.catalog import list_languages
-from bot.i18n.input_words import reading_in
+from bot.i18n.input_words import use_input_languages
 from bot.models.interactions import Request, RequestSource, UserLocale
-from bot.ports import MISSED
-from bot.rendering.formatter import PlainMarkup, format_text, sanitize
+from bot.ports import OUTAGE_SUMMARY_KIND
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text
 from bot.system import SystemClock, generate_key
 from commands import FEATURES
 from storage.session import UnitOfWork
 from tests.support import sample_feature
-from tests.support.parsing import parse
-from tests.support.table_cases import each_row
+from tests.support.parsing import parse_line
+from tests.support.table_cases import parametrize_rows
 
 ROOT = Path(__file__).parents[2]
-PRODUCT = ("bot", "adapters", "commands", "storage")
+PRODUCT_PACKAGES = ("bot", "adapters", "commands", "storage")
 REGISTRY = Registry(FEATURES)
 ENGINE: Engine[UnitOfWork] = Engine(REGISTRY, None, SystemClock(), generate_key)  # type: ignore[arg-type]
 """Parsing does not need a store."""
@@ -49,88 +49,88 @@ Node = TypeVar("Node", bound=ast.AST)
 
 
 @frozen
-class Source:
+class SourceFile:
     """A parsed product module."""
 
     path: Path
     name: str
     text: str
     tree: ast.Module
-    by_kind: Mapping[type[ast.AST], Sequence[Any]]
+    nodes_by_type: Mapping[type[ast.AST], Sequence[Any]]
     """All nodes of the tree, by type."""
 
     @property
     def module(self) -> str:
         return self.name.removesuffix(".py").removesuffix("/__init__").replace("/", ".")
 
-    def at(self, node: ast.AST) -> str:
+    def format_location(self, node: ast.AST) -> str:
         return f"{self.name}:{getattr(node, 'lineno', 1)}"
 
-    def nodes(self, kind: type[Node]) -> Sequence[Node]:
-        return self.by_kind.get(kind, ())
+    def list_nodes(self, kind: type[Node]) -> Sequence[Node]:
+        return self.nodes_by_type.get(kind, ())
 
-    def calls(self, *names: str) -> Iterator[ast.Call]:
+    def iter_calls(self, *names: str) -> Iterator[ast.Call]:
         """Yield the calls of functions, methods or classes with one of these names."""
-        for node in self.nodes(ast.Call):
+        for node in self.list_nodes(ast.Call):
             called = node.func
             if (called.attr if isinstance(called, ast.Attribute) else getattr(called, "id", "")) in names:
                 yield node
 
 
 @cache
-def sources() -> tuple[Source, ...]:
-    paths = [path for top in PRODUCT for path in sorted((ROOT / top).rglob("*.py"))]
+def list_sources() -> tuple[SourceFile, ...]:
+    paths = [path for top in PRODUCT_PACKAGES for path in sorted((ROOT / top).rglob("*.py"))]
     # Python 3.11's parser fails if a finalizer formats a traceback while it runs, so run pending finalizers first.
     gc.collect()
-    return tuple(map(_read, paths))
+    return tuple(map(_parse_source, paths))
 
 
-def _read(path: Path) -> Source:
+def _parse_source(path: Path) -> SourceFile:
     text = path.read_text(encoding="utf-8")
     tree, by_kind = ast.parse(text), defaultdict(list)
     for node in ast.walk(tree):
         by_kind[type(node)].append(node)
-    return Source(path, str(path.relative_to(ROOT)), text, tree, by_kind)
+    return SourceFile(path, str(path.relative_to(ROOT)), text, tree, by_kind)
 
 
-def under(*folders: str) -> list[Source]:
-    found = [source for source in sources() if source.name.startswith(folders)]
+def list_sources_under(*folders: str) -> list[SourceFile]:
+    found = [source for source in list_sources() if source.name.startswith(folders)]
     assert found, f"There are no modules in {folders}."
     return found
 
 
-def test_the_house_is_found() -> None:
-    assert len(sources()) > 50
-    assert {source.name.partition("/")[0] for source in sources()} == set(PRODUCT)
+def test_all_product_packages_are_found() -> None:
+    assert len(list_sources()) > 50
+    assert {source.name.partition("/")[0] for source in list_sources()} == set(PRODUCT_PACKAGES)
 
 
 # Imports. `make check` also checks the contracts in pyproject.toml.
 
 
-def imported(source: Source) -> set[str]:
-    modules = {alias.name for node in source.nodes(ast.Import) for alias in node.names}
-    return modules | {node.module or "" for node in source.nodes(ast.ImportFrom)}
+def list_imports(source: SourceFile) -> set[str]:
+    modules = {alias.name for node in source.list_nodes(ast.Import) for alias in node.names}
+    return modules | {node.module or "" for node in source.list_nodes(ast.ImportFrom)}
 
 
 @cache
-def imports() -> dict[str, set[str]]:
+def build_import_graph() -> dict[str, set[str]]:
     """Map each product module to the product modules that it imports."""
-    known = {source.module: source for source in sources()}
+    known = {source.module: source for source in list_sources()}
     graph: dict[str, set[str]] = {}
     for module, source in known.items():
-        froms = source.nodes(ast.ImportFrom)
+        froms = source.list_nodes(ast.ImportFrom)
         names = [(node.module or "", alias.name) for node in froms for alias in node.names]
         found = {f"{package}.{name}" if f"{package}.{name}" in known else package for package, name in names}
         graph[module] = (found & known.keys()) - {module}
     return graph
 
 
-def test_no_circle_of_imports() -> None:
+def test_there_are_no_import_cycles() -> None:
     """This includes imports for type checking and imports inside functions.
 
     The one exception is inherent: a context holds the registry, whose functions take a context.
     """
-    graph = dict(imports())
+    graph = dict(build_import_graph())
     for module in ("bot.framework.context", "bot.framework.summaries"):
         graph[module] = graph[module] - {"bot.framework.registry"}  # Imported under TYPE_CHECKING only.
     TopologicalSorter(graph).prepare()  # Raises CycleError, which names the cycle.
@@ -138,19 +138,23 @@ def test_no_circle_of_imports() -> None:
 
 def test_rules_and_views_are_pure() -> None:
     """They may import value types from storage, but nothing else."""
-    pure = [source for source in under("commands/") if re.search(r"/(rules|views|tally)\b", source.name)]
+    pure = [
+        source
+        for source in list_sources_under("commands/")
+        if re.search(r"/(rules|views|tally)\b", source.name)
+    ]
     assert len(pure) > 8
     for source in pure:
-        known = {name.partition(".")[0] for name in imported(source)}
+        known = {name.partition(".")[0] for name in list_imports(source)}
         wrong = known & {"adapters", "sqlalchemy", "sqlmodel", "asyncio", "os", "pathlib"}
         assert not wrong, f"{source.name} imports {wrong}"
-        for node in source.nodes(ast.ImportFrom):
+        for node in source.list_nodes(ast.ImportFrom):
             if (node.module or "").startswith("storage"):
                 others = [alias.name for alias in node.names if not re.match(r"[A-Z]\w*[a-z]", alias.name)]
-                assert not others, f"{source.at(node)} takes {others} out of storage"
+                assert not others, f"{source.format_location(node)} takes {others} out of storage"
 
 
-def test_starting_imports_nothing_heavy() -> None:
+def test_cli_imports_no_heavy_packages() -> None:
     code = "import bot.app.cli, sys; print(*sys.modules)"
     result = subprocess.run(
         [sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True
@@ -162,24 +166,24 @@ def test_starting_imports_nothing_heavy() -> None:
 # Layout and docstrings
 
 
-def test_no_name_says_nothing() -> None:
+def test_no_name_is_vague() -> None:
     vague = re.compile(r"(?i)managers?$|helpers?$|utils?$|^misc")
-    for source in sources():
+    for source in list_sources():
         assert not vague.search(source.path.stem), source.name
         for kind in (ast.ClassDef, ast.FunctionDef, ast.AsyncFunctionDef):
-            for node in source.by_kind.get(kind, ()):
-                assert not vague.search(node.name), f"{source.at(node)} {node.name}"
+            for node in source.nodes_by_type.get(kind, ()):
+                assert not vague.search(node.name), f"{source.format_location(node)} {node.name}"
 
 
-def test_every_module_says_what_it_is() -> None:
-    for source in sources():
+def test_every_module_has_a_docstring() -> None:
+    for source in list_sources():
         if source.text.strip():
             assert ast.get_docstring(source.tree), f"{source.name} has no docstring"
 
 
-def docstrings(source: Source) -> Iterator[tuple[ast.AST, str]]:
+def iter_docstrings(source: SourceFile) -> Iterator[tuple[ast.AST, str]]:
     """Yield each docstring's node and its text, joined into one line."""
-    for node in source.nodes(ast.Expr):
+    for node in source.list_nodes(ast.Expr):
         if isinstance(node.value, ast.Constant) and isinstance(node.value.value, str):
             yield node, " ".join(node.value.value.split())
 
@@ -191,15 +195,15 @@ _CODE = re.compile(r"^[A-Za-z_]\w+\.[A-Za-z_]|[a-z]_[a-z]|^_[a-z]|^[A-Z][a-z]+[A
 _FILE = re.compile(r"\b(?:bot|adapters|commands|storage|tests|docs)/[\w/.-]+\.(?:py|md|toml)\b")
 
 
-def test_docstrings_name_exceptions_that_can_be_raised_there() -> None:
+def test_docstrings_name_only_reachable_exceptions() -> None:
     """An exception must be built in, or be raised, caught or defined by a transitively imported module."""
-    graph = imports()
-    exceptions = {source.module: _exceptions(source) for source in sources()}
+    graph = build_import_graph()
+    exceptions = {source.module: _list_exceptions(source) for source in list_sources()}
     anywhere = set().union(*exceptions.values())
     proper_names = {"Slack", "Discord", "PostgreSQL", "Ctrl"}
     wrong, named = [], 0
-    for source in sources():
-        mentions = [(node, name) for node, text in docstrings(source) for name in _list_raised(text)]
+    for source in list_sources():
+        mentions = [(node, name) for node, text in iter_docstrings(source) for name in _list_raised(text)]
         if not mentions:
             continue
         named += len(mentions)
@@ -211,7 +215,7 @@ def test_docstrings_name_exceptions_that_can_be_raised_there() -> None:
         for node, name in mentions:
             if name not in known:
                 reason = "which nothing here imports" if name in anywhere else "which is gone"
-                wrong.append(f"{source.at(node)} names {name}, {reason}")
+                wrong.append(f"{source.format_location(node)} names {name}, {reason}")
     assert not wrong, "\n".join(wrong)
     assert named > 100
 
@@ -223,9 +227,13 @@ def _list_raised(docstring: str) -> list[str]:
     return [*in_prose, *re.findall(r"(?:^|\.) ([A-Z]\w+):", section)]
 
 
-def _exceptions(source: Source) -> set[str]:
+def _list_exceptions(source: SourceFile) -> set[str]:
     found = set[str]()
-    for node in (*source.nodes(ast.ClassDef), *source.nodes(ast.Raise), *source.nodes(ast.ExceptHandler)):
+    for node in (
+        *source.list_nodes(ast.ClassDef),
+        *source.list_nodes(ast.Raise),
+        *source.list_nodes(ast.ExceptHandler),
+    ):
         match node:
             case ast.ClassDef(name=name, bases=[_, *_]):
                 if issubclass(getattr(import_module(source.module), name, object), BaseException):
@@ -237,33 +245,35 @@ def _exceptions(source: Source) -> set[str]:
     return found
 
 
-def test_docstrings_name_functions_and_files_that_are_there() -> None:
+def test_docstrings_name_only_existing_functions_and_files() -> None:
     """Only quoted names that look like code are checked, because a plain word may be user input."""
     words = set(dir(builtins))
     within: dict[str, set[str]] = defaultdict(set)
-    for source in sources():
-        own = {name for kind, nodes in source.by_kind.items() for name in _names(kind, nodes)}
+    for source in list_sources():
+        own = {
+            name for kind, nodes in source.nodes_by_type.items() for name in _list_identifiers(kind, nodes)
+        }
         words |= own | {*source.module.split(".")}
         within[source.path.stem] |= own
-        for class_def in source.nodes(ast.ClassDef):
+        for class_def in source.list_nodes(ast.ClassDef):
             if not class_def.bases:
                 within[class_def.name] |= {
-                    name for item in ast.walk(class_def) for name in _names(type(item), [item])
+                    name for item in ast.walk(class_def) for name in _list_identifiers(type(item), [item])
                 }
     wrong = []
-    for source in sources():
-        for node, text in docstrings(source):
+    for source in list_sources():
+        for node, text in iter_docstrings(source):
             missing = [path for path in _FILE.findall(text) if not (ROOT / path).exists()]
             for name in filter(_CODE.search, _QUOTED.findall(text)):
                 owner, _, last = name.removesuffix(".py").rpartition(".")
                 first = owner.partition(".")[0]
                 if last not in within.get(owner, words) or (first[:1].isupper() and first not in words):
                     missing.append(name)
-            wrong += [f"{source.at(node)} names {name}, which is gone" for name in missing]
+            wrong += [f"{source.format_location(node)} names {name}, which is gone" for name in missing]
     assert not wrong, "\n".join(wrong)
 
 
-def _names(kind: type[ast.AST], nodes: Sequence[Any]) -> list[str]:
+def _list_identifiers(kind: type[ast.AST], nodes: Sequence[Any]) -> list[str]:
     """List the identifiers in nodes of one type, or the words in strings that have no spaces."""
     if kind is ast.Constant:
         words = (node.value for node in nodes if isinstance(node.value, str) and " " not in node.value)
@@ -273,44 +283,46 @@ def _names(kind: type[ast.AST], nodes: Sequence[Any]) -> list[str]:
 
 
 def test_handlers_do_not_read_the_line() -> None:
-    assert [source.name for source in under("commands/") if "request.line" in source.text] == []
+    assert [source.name for source in list_sources_under("commands/") if "request.line" in source.text] == []
 
 
 @pytest.mark.parametrize("language", list_languages())
 def test_every_line_that_a_message_suggests_is_exact(language: str) -> None:
-    for source in under("bot/", "commands/"):
-        for call in source.calls("Code", "Text"):
-            line = known(source, call, 0) or ""
+    for source in list_sources_under("bot/", "commands/"):
+        for call in source.iter_calls("Code", "Text"):
+            line = find_string_argument(source, call, 0) or ""
             if re.fullmatch(r"/(?!invite )[a-z]+ [^{…]*[^:…]", line):  # /invite is Slack's own.
                 example = Code(Text(line) if ast.unparse(call.func) == "Text" else line)
-                line = sanitize(
+                line = sanitize_text(
                     format_text(Text("{line}", line=example), UserLocale(language), PlainMarkup())
                 )
-                prepared = parse(line, language)
-                assert (prepared.errors, prepared.is_exact) == ((), True), f"{source.at(call)}: {line}"
+                prepared = parse_line(line, language)
+                assert (prepared.errors, prepared.is_exact) == ((), True), (
+                    f"{source.format_location(call)}: {line}"
+                )
 
 
-def test_nothing_is_left_for_later() -> None:
-    for source in sources():
+def test_there_are_no_todo_markers() -> None:
+    for source in list_sources():
         found = re.findall(r"\b(?:TODO|FIXME|XXX|HACK|NotImplemented\w*)\b", source.text)
         assert not found, f"{source.name}: {found}"
 
 
-TRANSACTIONS = ("storage/db/store.py", "storage/db/database.py", "storage/migrations/")
+TRANSACTION_MODULES = ("storage/db/store.py", "storage/db/database.py", "storage/migrations/")
 """Modules that may begin and end transactions: the store, and schema changes that run without one."""
 
 
-def test_transactions_begin_and_end_in_one_place() -> None:
-    for source in sources():
-        if source.name.startswith(TRANSACTIONS):
+def test_only_the_store_manages_transactions() -> None:
+    for source in list_sources():
+        if source.name.startswith(TRANSACTION_MODULES):
             continue
-        for call in source.calls("commit", "rollback", "begin_nested"):
-            pytest.fail(f"{source.at(call)} begins or ends a transaction")
+        for call in source.iter_calls("commit", "rollback", "begin_nested"):
+            pytest.fail(f"{source.format_location(call)} begins or ends a transaction")
         words = re.search(r"[\"'](BEGIN|COMMIT|ROLLBACK|SAVEPOINT)\b", source.text)
         assert not words, f"{source.name} begins or ends a transaction"
 
 
-BOUNDARIES = (
+ERROR_BOUNDARIES = (
     "bot/engine/dispatcher.py",
     "bot/engine/adapter_support.py",
     "bot/jobs/scheduler.py",
@@ -324,28 +336,28 @@ The store passes on the exceptions of its threads.
 """
 
 
-def test_nobody_else_swallows_everything() -> None:
-    for source in under("bot/", "commands/", "storage/"):
-        for node in source.nodes(ast.ExceptHandler):
-            if source.name not in BOUNDARIES:
+def test_only_error_boundaries_catch_all_exceptions() -> None:
+    for source in list_sources_under("bot/", "commands/", "storage/"):
+        for node in source.list_nodes(ast.ExceptHandler):
+            if source.name not in ERROR_BOUNDARIES:
                 caught = ast.unparse(node.type) if node.type else "everything"
                 swallows = not isinstance(node.body[-1], ast.Raise)
                 assert caught not in ("Exception", "BaseException", "everything") or not swallows, (
-                    f"{source.at(node)} catches {caught}"
+                    f"{source.format_location(node)} catches {caught}"
                 )
 
 
 def test_exemptions_name_existing_files() -> None:
-    assert [name for name in (*TRANSACTIONS, *BOUNDARIES) if not (ROOT / name).exists()] == []
+    assert [name for name in (*TRANSACTION_MODULES, *ERROR_BOUNDARIES) if not (ROOT / name).exists()] == []
 
 
 def test_core_tables_and_sql_constants_stay_in_storage() -> None:
     """Other packages may import the SQLModel table classes."""
-    for source in under("commands/", "bot/", "adapters/"):
-        for node in source.nodes(ast.ImportFrom):
+    for source in list_sources_under("commands/", "bot/", "adapters/"):
+        for node in source.list_nodes(ast.ImportFrom):
             if (node.module or "").startswith("storage"):
                 constants = [alias.name for alias in node.names if alias.name.isupper()]
-                assert not constants, f"{source.at(node)} takes {constants} out of storage"
+                assert not constants, f"{source.format_location(node)} takes {constants} out of storage"
 
 
 # Texts
@@ -354,8 +366,8 @@ def test_core_tables_and_sql_constants_stay_in_storage() -> None:
 def test_every_text_can_be_translated_and_has_its_arguments() -> None:
     """Babel extracts only literals, and a placeholder without an argument fails when it is rendered."""
     seen = 0
-    for source in sources():
-        for call in source.calls("Text", "Plural"):
+    for source in list_sources():
+        for call in source.iter_calls("Text", "Plural"):
             name = ast.unparse(call.func)
             literals = call.args
             if name not in ("Text", "Plural") or source.name in (
@@ -365,43 +377,45 @@ def test_every_text_can_be_translated_and_has_its_arguments() -> None:
                 continue  # These modules construct and deserialise texts.
             if not literals and not call.keywords:
                 continue  # a pattern of `match`
-            assert len(literals) == (1 if name == "Text" else 2), source.at(call)
+            assert len(literals) == (1 if name == "Text" else 2), source.format_location(call)
             given = {keyword.arg for keyword in call.keywords} - {"context"}
             for literal in literals:
-                assert isinstance(literal, ast.Constant), f"{source.at(call)}: {name} needs a literal"
+                assert isinstance(literal, ast.Constant), (
+                    f"{source.format_location(call)}: {name} needs a literal"
+                )
                 placeholders = {
                     field for _, field, _, _ in Formatter().parse(str(literal.value)) if field is not None
                 }
                 assert None in given or placeholders <= given, (
-                    f"{source.at(call)}: {placeholders - given} is not given"
+                    f"{source.format_location(call)}: {placeholders - given} is not given"
                 )
                 if name == "Text":
                     assert None in given or placeholders == given, (
-                        f"{source.at(call)}: {given - placeholders} is not used"
+                        f"{source.format_location(call)}: {given - placeholders} is not used"
                     )
                 seen += 1
     assert seen > 300
 
 
-LONGEST = 25
+MAX_SENTENCE_WORDS = 25
 _SENTENCE = re.compile(r"(?<=[.!?:])[\"”’)]*\s+|\n")
 
 
 def test_sentences_are_short_and_plain() -> None:
     """Many users read messages on a phone and in a foreign language."""
     too_long = []
-    for source in sources():
-        for call in source.calls("Text", "Plural"):
+    for source in list_sources():
+        for call in source.iter_calls("Text", "Plural"):
             each_command = {item.arg for item in call.keywords if _is_command(item.value)}
             for literal in call.args:
                 if not isinstance(literal, ast.Constant) or not isinstance(literal.value, str):
                     continue
                 for sentence in _SENTENCE.split(literal.value):
                     subject = re.match(r"\{(\w+)\} \w", sentence)
-                    if len(re.findall(r"[^\s–—·|>=]+", sentence)) > LONGEST or (
+                    if len(re.findall(r"[^\s–—·|>=]+", sentence)) > MAX_SENTENCE_WORDS or (
                         subject and subject[1] in each_command
                     ):
-                        too_long.append(f"{source.at(literal)}: {sentence}")
+                        too_long.append(f"{source.format_location(literal)}: {sentence}")
     assert not too_long, "\n".join(too_long)
 
 
@@ -419,7 +433,7 @@ def test_shared_helpers_are_in_the_support_package() -> None:
     exempt = ("tests/adapters/discord", "tests/adapters/slack")
     pattern = re.compile(r"^ *from (tests[\w.]*)\.(?:test_\w+|conftest) import", re.MULTILINE)
     wrong = []
-    for path in own("*.py"):
+    for path in iter_project_files("*.py"):
         for package in pattern.findall(path.read_text(encoding="utf-8")):
             folder = package.replace(".", "/")
             if folder not in exempt or path.parent != ROOT / folder:
@@ -427,7 +441,7 @@ def test_shared_helpers_are_in_the_support_package() -> None:
     assert wrong == []
 
 
-def test_nothing_names_where_it_was_made() -> None:
+def test_no_file_names_a_local_path_or_package_index() -> None:
     """This includes the lock files."""
     places = [
         "/" + "work/",
@@ -438,71 +452,73 @@ def test_nothing_names_where_it_was_made() -> None:
         "--index" + "-url",
     ]
     names = ["*.py", "*.md", "*.toml", "*.txt", "*.po", "*.play", "Makefile"]
-    for path in {path for name in names for path in (*ROOT.glob(name), *own(name))}:
+    for path in {path for name in names for path in (*ROOT.glob(name), *iter_project_files(name))}:
         text = path.read_text(encoding="utf-8")
         found = [place for place in places if place in text]
         assert not found, f"{path.relative_to(ROOT)} names {found}"
 
 
-def own(pattern: str) -> Iterator[Path]:
+def iter_project_files(pattern: str) -> Iterator[Path]:
     """Yield the matching files in the project's subdirectories."""
-    for top in (*PRODUCT, "tests", "docs", ".ci"):
+    for top in (*PRODUCT_PACKAGES, "tests", "docs", ".ci"):
         yield from (ROOT / top).rglob(pattern)
 
 
 # Command declarations
 
 COMMANDS = [handler.command for handler in REGISTRY.commands.values()]
-each_command = each_row("command", COMMANDS)
-each_user_command = each_row("command", [command for command in COMMANDS if command.permission.of_people])
-MOST_OPTIONS = 25
-LONGEST_ABOUT = 100
+each_command = parametrize_rows("command", COMMANDS)
+each_user_command = parametrize_rows(
+    "command", [command for command in COMMANDS if command.permission.is_for_users]
+)
+MAX_OPTIONS = 25
+MAX_DESCRIPTION_LENGTH = 100
 """Discord's limits for a command."""
-LONGEST_TITLE, LONGEST_LABEL = 24, 45
+MAX_TITLE_LENGTH, MAX_LABEL_LENGTH = 24, 45
 """The limits for a modal's title on Slack and for its field labels on Discord."""
 
 
 @each_command
 def test_a_command_fits_every_platform(command: type[Command]) -> None:
     assert re.fullmatch(r"[a-z]{1,32}( [a-z]{1,32}){0,2}", command.path)
-    assert 0 < len(command.description.source) <= LONGEST_ABOUT
+    assert 0 < len(command.description.source) <= MAX_DESCRIPTION_LENGTH
     assert not command.description.source.endswith("."), "it stands in lists"
-    spec = ENGINE.specs[command.path]
-    assert len(spec.params) <= MOST_OPTIONS
+    spec = ENGINE.signatures[command.path]
+    assert len(spec.params) <= MAX_OPTIONS
     for param in spec.params:
         assert re.fullmatch(r"[a-z_]{1,32}", param.name), param
-        assert 0 < len(param.kind.description.source) <= LONGEST_ABOUT, param
-        if isinstance(param.kind, ChoiceParam):
-            assert 0 < len(param.kind.choices) <= MOST_OPTIONS
-            assert all(re.fullmatch(r"[a-z0-9][a-z0-9_-]*", member.value) for member in param.kind.choices), (
+        assert 0 < len(param.type.description.source) <= MAX_DESCRIPTION_LENGTH, param
+        if isinstance(param.type, ChoiceParam):
+            assert 0 < len(param.type.choices) <= MAX_OPTIONS
+            assert all(re.fullmatch(r"[a-z0-9][a-z0-9_-]*", member.value) for member in param.type.choices), (
                 param
             )
-            assert {member for member, _ in param.kind.labels} <= set(param.kind.choices)
-        if isinstance(param.kind, EntityParam):
-            assert param.kind.kind in REGISTRY.entities, f"nobody finds {param.kind.kind}"
+            assert {member for member, _ in param.type.labels} <= set(param.type.choices)
+        if isinstance(param.type, EntityParam):
+            assert param.type.kind in REGISTRY.entities, f"nobody finds {param.type.kind}"
     assert set(command.form.fields) <= set(spec.by_name)
 
 
 @each_command
-def test_the_words_of_a_window_fit_every_platform(command: type[Command]) -> None:
+def test_form_texts_fit_every_platform(command: type[Command]) -> None:
     for words in (command.title, command.form.submit):
-        assert words is None or len(words.source) <= LONGEST_TITLE
-    for param in ENGINE.specs[command.path].params:
-        label, hint = param.kind.label, param.kind.hint
-        assert label is None or len(label.source) <= LONGEST_LABEL
-        assert label is None or hint is None or len(hint.source) <= LONGEST_ABOUT
+        assert words is None or len(words.source) <= MAX_TITLE_LENGTH
+    for param in ENGINE.signatures[command.path].params:
+        label, hint = param.type.label, param.type.hint
+        assert label is None or len(label.source) <= MAX_LABEL_LENGTH
+        assert label is None or hint is None or len(hint.source) <= MAX_DESCRIPTION_LENGTH
 
 
 @each_command
 def test_a_command_without_a_group_is_for_anyone(command: type[Command]) -> None:
     """Permissions belong to a membership, so without a group the engine has nothing to check."""
-    if command.scope in (Scope.MAYBE, Scope.NONE):
-        assert command.permission is Permission.ANYONE or not command.permission.of_people
+    if command.scope in (Scope.OPTIONAL, Scope.NONE):
+        assert command.permission is Permission.ANYONE or not command.permission.is_for_users
 
 
 @each_command
 def test_a_platform_command_has_no_group_and_writes(command: type[Command]) -> None:
-    if not command.permission.of_people:
+    if not command.permission.is_for_users:
         assert command.scope is Scope.NONE
         assert not command.read_only
 
@@ -518,13 +534,13 @@ def test_a_job_names_a_known_entity_and_is_no_command() -> None:
 def test_the_example_of_a_command_works(command: type[Command]) -> None:
     account = AccountRef("console", "local", "ana")
     for language in list_languages():
-        line = sanitize(
+        line = sanitize_text(
             format_text(Text("{line}", line=Code(command.example)), UserLocale(language), PlainMarkup())
         )
         assert line.startswith("/"), "it has no example"
-        with reading_in(language):
+        with use_input_languages(language):
             prepared = ENGINE.parser.parse(
-                Request("1", account, sample_feature.channel(), RequestSource.LINE, line=line)
+                Request("1", account, sample_feature.make_channel(), RequestSource.LINE, line=line)
             )
         assert prepared.signature.command is command, line
         assert (prepared.errors, prepared.missing) == ((), ()), line
@@ -540,9 +556,9 @@ def test_a_command_of_several_words_names_its_feature() -> None:
 # Cross-references
 
 
-def known(source: Source, call: ast.Call, place: int) -> str | None:
+def find_string_argument(source: SourceFile, call: ast.Call, position: int) -> str | None:
     """Return a call's positional argument if it is a string literal or a module-level string constant."""
-    node = call.args[place] if len(call.args) > place else None
+    node = call.args[position] if len(call.args) > position else None
     if not isinstance(node, ast.Constant | ast.Name | ast.Attribute):
         return None
     try:
@@ -552,41 +568,43 @@ def known(source: Source, call: ast.Call, place: int) -> str | None:
     return value if isinstance(value, str) else None
 
 
-def test_every_timer_and_message_is_of_a_known_kind() -> None:
+def test_every_job_and_message_kind_is_registered() -> None:
     job_kinds = set(REGISTRY.jobs)
     scheduled: set[str] = set()
     enqueued: set[str] = set()
-    for source in under("commands/", "storage/"):
-        for call in source.calls("schedule_job", "cancel_jobs"):
-            if (kind := known(source, call, 1)) is not None:
-                assert kind in job_kinds, f"{source.at(call)} sets {kind!r}"
+    for source in list_sources_under("commands/", "storage/"):
+        for call in source.iter_calls("schedule_job", "cancel_jobs"):
+            if (kind := find_string_argument(source, call, 1)) is not None:
+                assert kind in job_kinds, f"{source.format_location(call)} sets {kind!r}"
                 scheduled.add(kind)
-        for call in source.calls("MessageContent"):  # The dispatcher sets these.
+        for call in source.iter_calls("MessageContent"):  # The dispatcher sets these.
             then = (item.value for item in call.keywords if item.arg == "once_posted")
-            scheduled |= {known(source, ast.Call(call.func, [item], []), 0) or "" for item in then} - {""}
-        for call in source.calls("enqueue_message", "enqueue_card", "refresh_cards"):
-            if (kind := known(source, call, 1)) not in (None, MISSED):
-                assert kind in REGISTRY.messages, f"{source.at(call)} posts {kind!r}"
+            scheduled |= {
+                find_string_argument(source, ast.Call(call.func, [item], []), 0) or "" for item in then
+            } - {""}
+        for call in source.iter_calls("enqueue_message", "enqueue_card", "refresh_cards"):
+            if (kind := find_string_argument(source, call, 1)) not in (None, OUTAGE_SUMMARY_KIND):
+                assert kind in REGISTRY.messages, f"{source.format_location(call)} posts {kind!r}"
                 enqueued.add(kind)
     assert scheduled == job_kinds, "some timer is never set, or this test looks in the wrong place"
     assert enqueued
 
 
-def test_every_button_names_a_command_that_takes_what_it_gives() -> None:
+def test_every_button_names_an_existing_command_and_parameters() -> None:
     """Check the literal paths. tests/support/platform_limits.py checks each button that a scenario shows."""
     seen = 0
-    for source in sources():
-        for call in source.calls("Button"):
-            path = known(source, call, 1)
-            if path is None or path in (*ENGINE_PATHS, LINK):
+    for source in list_sources():
+        for call in source.iter_calls("Button"):
+            path = find_string_argument(source, call, 1)
+            if path is None or path in (*ENGINE_PATHS, LINK_PATH):
                 continue
-            assert path in REGISTRY.commands, f"{source.at(call)} names {path!r}"
+            assert path in REGISTRY.commands, f"{source.format_location(call)} names {path!r}"
             values = call.args[2] if len(call.args) > 2 else None
             for pair in values.elts if isinstance(values, ast.Tuple) else ():
                 if isinstance(pair, ast.Tuple) and isinstance(pair.elts[0], ast.Constant):
                     name = pair.elts[0].value
-                    assert name == WINDOW or name in ENGINE.specs[path].by_name, (
-                        f"{source.at(call)}: /{path} takes no {name!r}"
+                    assert name == OPEN_FORM_FLAG or name in ENGINE.signatures[path].by_name, (
+                        f"{source.format_location(call)}: /{path} takes no {name!r}"
                     )
             seen += 1
     assert seen > 10

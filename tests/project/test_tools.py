@@ -17,7 +17,7 @@ TESTS = Path(__file__).parents[1]
         ("score_dates.py", [str(TESTS / "bot" / "dates" / "dates-ru.tsv")], "ru "),
     ],
 )
-def test_a_table_is_played(
+def test_scoring_tool_runs(
     program: str,
     args: list[str],
     expected: str,

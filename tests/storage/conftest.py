@@ -7,16 +7,16 @@ from collections.abc import Iterator
 import pytest
 
 from storage.db.store import Store
-from tests.support.stores import Depot
+from tests.support.stores import StoreFactory
 
 
 @pytest.fixture
-def depot(database_url: str) -> Iterator[Depot]:
-    depot = Depot(database_url)
+def depot(database_url: str) -> Iterator[StoreFactory]:
+    depot = StoreFactory(database_url)
     yield depot
     depot.close()
 
 
 @pytest.fixture
-def store(depot: Depot) -> Store:
+def store(depot: StoreFactory) -> Store:
     return depot.open()

@@ -30,85 +30,90 @@ from bot.system import SystemClock, VirtualClock
 from storage import audit
 from storage.engine import outbox
 from storage.session import UnitOfWork
-from tests.bench.measure import Tally
-from tests.storage.forks import forked
+from tests.bench.measure import FaultCounts
+from tests.storage.forks import fork_process
 from tests.support import sample_feature
-from tests.support.harness import PATIENCE
+from tests.support.harness import TIMEOUT_SECONDS
 
-AT_ONCE = 24
+CONCURRENT_REQUESTS = 24
 """Requests in flight. Each is from a different user, because one user's requests are queued."""
-SHARE = 84
+ACCEPTED_PER_KILL = 84
 """Lines that must be added to `accepted` before each kill under load."""
-SHORTEST, LONGEST = 0.0, 0.05
+MIN_DELAY_SECONDS, MAX_DELAY_SECONDS = 0.0, 0.05
 """The range of delays before a kill, which covers a startup or several commits and posts."""
-GLANCE = 0.01
+POLL_INTERVAL_SECONDS = 0.01
 """The interval at which the accepted requests are counted."""
-GROUP = 1
+GROUP_ID = 1
 """The id of the only group."""
 
 
 @dataclass(slots=True)
-class Wall:
+class FileGateway:
     """A gateway that appends messages and their nonces to a file, which outlives the process."""
 
     path: Path
 
-    def place(self, channel: ChannelRef) -> str:
+    def get_address_prefix(self, channel: ChannelRef) -> str:
         return f"{channel.platform}:"
 
-    async def reach(self, place: str) -> None:
+    async def probe(self, address_prefix: str) -> None:
         """Succeed, because this platform is always reachable."""
 
-    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
-        append(self.path, view.nonce, render_plain_text(view.blocks, view.reader))
+    async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
+        append_line(self.path, content.nonce, render_plain_text(content.blocks, content.locale))
         await asyncio.sleep(0.002)  # The response is in transit and may never arrive.
-        return MessageRef(channel, view.nonce)
+        return MessageRef(channel, content.nonce)
 
-    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
+    async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         await asyncio.sleep(0.002)
         return message
 
     async def delete(self, message: MessageRef) -> None:
         raise AssertionError("nothing is taken from a wall")
 
-    async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
+    async def find(self, channel: ChannelRef, nonce: str, attempted_at: datetime) -> MessageRef | None:
         return (
             MessageRef(channel, nonce)
-            if any(nonce == posted_nonce for posted_nonce, _ in lines(self.path))
+            if any(nonce == posted_nonce for posted_nonce, _ in read_lines(self.path))
             else None
         )
 
 
-def append(path: Path, *words: str) -> None:
+def append_line(path: Path, *fields: str) -> None:
     """Append a tab-separated line in one unbuffered write, so that a kill cannot split or lose it."""
     descriptor = os.open(path, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o644)
-    os.write(descriptor, ("\t".join(words) + "\n").encode())
+    os.write(descriptor, ("\t".join(fields) + "\n").encode())
     os.close(descriptor)
 
 
-def lines(path: Path) -> list[list[str]]:
+def read_lines(path: Path) -> list[list[str]]:
     return [line.split("\t") for line in path.read_text().splitlines()] if path.exists() else []
 
 
-def request(line: str, key: str, name: str = "ana") -> Request:
+def make_request(line: str, key: str, name: str = "ana") -> Request:
     account = AccountRef("console", "local", name)
     return Request(
-        key, account, sample_feature.channel(), RequestSource.LINE, line=line, known=PlatformInfo(name=name)
+        key,
+        account,
+        sample_feature.make_channel(),
+        RequestSource.LINE,
+        line=line,
+        platform_info=PlatformInfo(name=name),
     )
 
 
-def take_cup(key: str) -> Request:
+def make_cup_request(key: str) -> Request:
     """Build a `/tea cup` request from the user whose name is the first part of `key`."""
-    return request("/tea cup", key, key.partition("-")[0])
+    return make_request("/tea cup", key, key.partition("-")[0])
 
 
-async def live(url: str, folder: Path, life: int) -> None:
+async def run_instance(url: str, folder: Path, generation: int) -> None:
     """Add cups until the process is killed, and schedule a job for every third cup."""
     scheduler.START_DELAY_SECONDS = 0.0  # Otherwise most instances would die before their scheduler starts.
     clock = SystemClock()
-    room = sample_feature.build(url, {"console": Wall(folder / "posted")}, clock)
+    room = sample_feature.make_tea_room(url, {"console": FileGateway(folder / "posted")}, clock)
     await room.start()
-    room.store.on_promise = room.scheduler.wake
+    room.store.on_new_work = room.scheduler.wake
     await room.scheduler.start()
 
     def schedule_whistle(tx: UnitOfWork, cup: str) -> None:
@@ -116,24 +121,24 @@ async def live(url: str, folder: Path, life: int) -> None:
 
     async def run_worker(worker: int) -> None:
         for number in count():
-            key = f"guest{worker}-{life}-{number}"
-            reply = await room.engine.handle(take_cup(key))
+            key = f"guest{worker}-{generation}-{number}"
+            reply = await room.engine.handle(make_cup_request(key))
             assert isinstance(reply, Reply), reply
-            text = render_plain_reply(reply, reply.reader, buttons=False)
+            text = render_plain_reply(reply, reply.locale, buttons=False)
             if not reply.accepted:
-                append(folder / "trouble", key, text)
+                append_line(folder / "trouble", key, text)
                 return
-            append(folder / "accepted", "cup", key, text)
+            append_line(folder / "accepted", "cup", key, text)
             if number % 3 == 0:
-                cup = f"cup{GROUP}x{text.removeprefix('Here is C-').removesuffix('.')}"
+                cup = f"cup{GROUP_ID}x{text.removeprefix('Here is C-').removesuffix('.')}"
                 await room.store.write(lambda tx, cup=cup: schedule_whistle(tx, cup))  # type: ignore[misc]
-                append(folder / "accepted", "kettle", cup, "")
+                append_line(folder / "accepted", "kettle", cup, "")
             await asyncio.sleep(0.01)  # Leave time for the scheduler.
 
-    await asyncio.gather(*(run_worker(worker) for worker in range(AT_ONCE)))
+    await asyncio.gather(*(run_worker(worker) for worker in range(CONCURRENT_REQUESTS)))
 
 
-async def kill_again_and_again(url: str, folder: Path, instances: int, pauses: Sequence[float]) -> None:
+async def kill_repeatedly(url: str, folder: Path, instances: int, delays: Sequence[float]) -> None:
     """Kill one instance after each delay.
 
     Every third instance is killed during startup. For the others, the delay begins only after
@@ -141,91 +146,94 @@ async def kill_again_and_again(url: str, folder: Path, instances: int, pauses: S
     """
     generations, running = count(), deque[BaseProcess]()
     try:
-        for number, seconds in enumerate(pauses, 1):
+        for number, seconds in enumerate(delays, 1):
             while len(running) < instances:
-                running.append(forked(live, url, folder, next(generations)))
+                running.append(fork_process(run_instance, url, folder, next(generations)))
             is_starting = number % 3 == 2
-            target = 0 if is_starting else len(lines(folder / "accepted")) + SHARE
-            for _ in range(round(PATIENCE / GLANCE)):
-                if len(lines(folder / "accepted")) >= target or not all(
+            target = 0 if is_starting else len(read_lines(folder / "accepted")) + ACCEPTED_PER_KILL
+            for _ in range(round(TIMEOUT_SECONDS / POLL_INTERVAL_SECONDS)):
+                if len(read_lines(folder / "accepted")) >= target or not all(
                     process.is_alive() for process in running
                 ):
                     break
-                await asyncio.sleep(GLANCE)
+                await asyncio.sleep(POLL_INTERVAL_SECONDS)
             await asyncio.sleep(seconds)
-            kill(running.pop() if is_starting else running.popleft(), folder)
+            kill_instance(running.pop() if is_starting else running.popleft(), folder)
     finally:
         for child in running:
-            kill(child, folder)
+            kill_instance(child, folder)
 
 
-def kill(child: BaseProcess, folder: Path) -> None:
+def kill_instance(child: BaseProcess, folder: Path) -> None:
     child.kill()
     child.join()
     if child.exitcode != -signal.SIGKILL:
-        append(folder / "trouble", f"process {child.pid}", f"ended by itself: {child.exitcode}")
+        append_line(folder / "trouble", f"process {child.pid}", f"ended by itself: {child.exitcode}")
 
 
 # Checking the results
 
 
-async def survived(url: str, folder: Path, pauses: Sequence[float], instances: int = 1) -> Tally:
+async def run_crash_test(url: str, folder: Path, delays: Sequence[float], instances: int = 1) -> FaultCounts:
     """Kill an instance after each delay, and count the accepted, lost and repeated work.
 
     A final instance finishes the remaining work after all leases have expired.
     """
-    gateway = Wall(folder / "posted")
+    gateway = FileGateway(folder / "posted")
     # Warm up once, so that the forks need not import modules or compile statements.
     import_module("apscheduler.schedulers.asyncio")
-    room = sample_feature.build(url, {"console": gateway}, SystemClock())
+    room = sample_feature.make_tea_room(url, {"console": gateway}, SystemClock())
     await room.start()
     for line in ("/tea house Ceylon", "/tea cup"):
-        await room.engine.handle(request(line, line))
-    joins = (request("/tea sit member", f"seat {worker}", f"guest{worker}") for worker in range(AT_ONCE))
+        await room.engine.handle(make_request(line, line))
+    joins = (
+        make_request("/tea sit member", f"seat {worker}", f"guest{worker}")
+        for worker in range(CONCURRENT_REQUESTS)
+    )
     await asyncio.gather(*map(room.engine.handle, joins))
     await room.store.write(
-        lambda tx: outbox.schedule_job(tx, "tea whistle", f"cup{GROUP}x1", room.clock.now())
+        lambda tx: outbox.schedule_job(tx, "tea whistle", f"cup{GROUP_ID}x1", room.clock.now())
     )
     await room.scheduler.run_pending()
     await room.close()
 
-    await kill_again_and_again(url, folder, instances, pauses)
-    assert lines(folder / "trouble") == []
-    clock = VirtualClock(SystemClock().now() + 2 * outbox.LEASE)
-    room = sample_feature.build(url, {"console": gateway}, clock)
+    await kill_repeatedly(url, folder, instances, delays)
+    assert read_lines(folder / "trouble") == []
+    clock = VirtualClock(SystemClock().now() + 2 * outbox.LEASE_DURATION)
+    room = sample_feature.make_tea_room(url, {"console": gateway}, clock)
     try:
         await room.start()
         await room.scheduler.run_pending()
-        clock.move(timedelta(hours=1))
+        clock.advance(timedelta(hours=1))
         await room.scheduler.run_pending()
-        return await _tally(room, folder)
+        return await _count_results(room, folder)
     finally:
         await room.close()
 
 
-async def _tally(room: sample_feature.TeaRoom, folder: Path) -> Tally:
-    accepted = lines(folder / "accepted")
+async def _count_results(room: sample_feature.TeaRoom, folder: Path) -> FaultCounts:
+    accepted = read_lines(folder / "accepted")
     cups = {
         key: text.removeprefix("Here is ").removesuffix(".") for kind, key, text in accepted if kind == "cup"
     }
     kettles = {f"C-{cup.rpartition('x')[2]}" for kind, cup, _ in accepted if kind == "kettle"}
-    entries = await room.store.read(lambda tx: list(audit.entries(tx, GROUP)))
-    chain = audit_chain.verify((entry.body, entry.hash) for entry in entries)
+    entries = await room.store.read(lambda tx: list(audit.iter_entries(tx, GROUP_ID)))
+    chain = audit_chain.verify_chain((entry.body, entry.hash) for entry in entries)
     assert chain == audit_chain.ValidChain(len(entries), entries[-1].hash)
     recorded = Counter(entry.subject for entry in entries if entry.kind == "tea.cup")
     whistled = Counter(entry.subject for entry in entries if entry.kind == "tea.whistle")
-    posted = lines(folder / "posted")
+    posted = read_lines(folder / "posted")
     announced = Counter(
-        text.removeprefix(f"Tea! cup{GROUP}x") for _, text in posted if text.startswith("Tea!")
+        text.removeprefix(f"Tea! cup{GROUP_ID}x") for _, text in posted if text.startswith("Tea!")
     )
     unannounced = {cup for cup in whistled if cup.removeprefix("C-") not in announced}
     lost = (set(cups.values()) - set(recorded)) | (kettles - set(whistled)) | unannounced
     # Repeated requests get the same reply and have no further effect.
     for key, text in list(cups.items())[:: max(1, len(cups) // 20)]:
-        again = await room.engine.handle(take_cup(key))
+        again = await room.engine.handle(make_cup_request(key))
         assert isinstance(again, Reply)
-        assert text in render_plain_reply(again, again.reader, buttons=False)
-    assert await room.store.read(lambda tx: sample_feature.cups(tx, GROUP)) == len(recorded)
+        assert text in render_plain_reply(again, again.locale, buttons=False)
+    assert await room.store.read(lambda tx: sample_feature.count_cups(tx, GROUP_ID)) == len(recorded)
     counters = [
         recorded,
         whistled,
@@ -233,11 +241,11 @@ async def _tally(room: sample_feature.TeaRoom, folder: Path) -> Tally:
         Counter(posted_nonce for posted_nonce, _ in posted),
         Counter(cups.values()),
     ]
-    if room.database.sqlite:
+    if room.database.is_sqlite:
         connection = room.database.connect(writes=False)
         assert connection.execute("PRAGMA integrity_check").fetchall() == [("ok",)]
         assert connection.execute("PRAGMA foreign_key_check").fetchall() == []
         connection.close()
-    return Tally(
+    return FaultCounts(
         len(accepted), len(lost), sum(times - 1 for counter in counters for times in counter.values())
     )

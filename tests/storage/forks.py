@@ -9,11 +9,11 @@ from multiprocessing.process import BaseProcess
 from typing import Any
 
 
-def forked(life: Callable[..., Coroutine[Any, Any, None]], *given: object) -> BaseProcess:
+def fork_process(main: Callable[..., Coroutine[Any, Any, None]], *args: object) -> BaseProcess:
     """Fork a process that runs `main` in its own event loop.
 
     Close the database first, because a connection must not be inherited.
     """
-    child = multiprocessing.get_context("fork").Process(target=lambda: asyncio.run(life(*given)), daemon=True)
+    child = multiprocessing.get_context("fork").Process(target=lambda: asyncio.run(main(*args)), daemon=True)
     child.start()
     return child

@@ -18,21 +18,21 @@ from typing import Any
 
 import sqlalchemy as sa
 
-from adapters.console.play import perform
+from adapters.console.play import run_script_line
 from adapters.console.script import parse_script
 from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.ports import EmailQuota, SentEmail
 from storage.account import delegations, email_changes, retention, revocations
 from storage.db.database import Database
-from storage.db.migrate import upgrade
+from storage.db.migrate import upgrade_schema
 from storage.digests import mentions
 from storage.engine import outages, sent_emails
-from storage.engine.vault import StoredVault
+from storage.engine.vault import DatabaseVault
 from storage.groups import mailing_lists
 from storage.integrations import webhooks
 from tests.support import new_features
 from tests.support.harness import World
-from tests.support.scenarios.linked_accounts import bind, code_of
+from tests.support.scenarios.linked_accounts import add_linked_account, request_link_code
 
 FOLDER = Path(__file__).parent / "databases"
 
@@ -40,48 +40,56 @@ FOLDER = Path(__file__).parent / "databases"
 async def make(path: Path) -> datetime:
     """Fills an SQLite database, and returns the time at its end."""
     world = World(f"sqlite:///{path}")
-    await world.stage.open()
+    await world.simulation.open()
     try:
         lines, faults = parse_script((FOLDER / "filled.play").read_text(encoding="utf-8"))
         assert not faults, faults
         for line in lines:
-            step = await perform(world.stage, line)
-            assert step.ok, f"{step.by}: {step.said}\n{step.text}"
-        for example in new_features.examples():
-            await world.person("ana").says(example, "#tea")
+            step = await run_script_line(world.simulation, line)
+            assert step.ok, f"{step.actor}: {step.line}\n{step.text}"
+        for example in new_features.list_example_lines():
+            await world.get_actor("ana").send(example, "#tea")
         await _add_the_rest(world)
     finally:
-        await world.stage.close()
+        await world.simulation.close()
     return world.now
 
 
 async def _add_the_rest(world: World) -> None:
     """What no line of a play makes."""
-    await bind(world, "hal", "harold")
-    await code_of(world.person("ana"))
-    assert not (await world.person("mia").whispers("/member link AAAA-BBBB-CCCC")).ok
-    await StoredVault(world.app.store, "secret").put("slack", "T1", "token")
-    await world.app.store.write(lambda tx: mentions.add(tx, 1, 2))
-    await world.app.store.write(lambda tx: outages.begin(tx, "slack:T1/", "no route", world.now, world.now))
-    await world.app.store.write(lambda tx: mailing_lists.ask(tx, "tea@example.org", "c0de", 1, 1, world.now))
+    await add_linked_account(world, "hal", "harold")
+    await request_link_code(world.get_actor("ana"))
+    assert not (await world.get_actor("mia").send_dm("/member link AAAA-BBBB-CCCC")).ok
+    await DatabaseVault(world.app.store, "secret").put("slack", "T1", "token")
+    await world.app.store.write(lambda tx: mentions.add_mention(tx, 1, 2))
+    await world.app.store.write(
+        lambda tx: outages.record_outage(tx, "slack:T1/", "no route", world.now, world.now)
+    )
+    await world.app.store.write(
+        lambda tx: mailing_lists.save_request(tx, "tea@example.org", "c0de", 1, 1, world.now)
+    )
     hook = webhooks.Webhook(
-        key="h00k", group_id=1, number=1, host="example.org", since=world.now, owner_number=1
+        key="h00k", group_id=1, number=1, host="example.org", created_at=world.now, owner_number=1
     )
     await world.app.store.write(lambda tx: tx.add(hook))
-    await world.app.store.write(lambda tx: webhooks.hear(tx, hook.key, "D-1", "d1gest", is_done=False))
-    kept = retention.Forgetting(person_id=2, is_kept=True, at=world.now, counted_at=world.now)
-    await world.app.store.write(lambda tx: retention.keep(tx, kept))
+    await world.app.store.write(
+        lambda tx: webhooks.save_sent_decision(tx, hook.key, "D-1", "d1gest", is_done=False)
+    )
+    kept = retention.RetentionCountdown(person_id=2, is_kept=True, started_at=world.now, counted_at=world.now)
+    await world.app.store.write(lambda tx: retention.save_countdown(tx, kept))
     reader, until = AccountRef(WEB_PLATFORM, "", "1da"), world.now + timedelta(days=30)
     letter = SentEmail("m4rk", reader, (), "", world.now, until)
-    await world.app.store.write(lambda tx: sent_emails.keep(tx, letter))
-    answer = sent_emails.LetterAnswer(key="k3y", account=str(reader), replies_to="", reply="", at=world.now)
-    await world.app.store.write(lambda tx: sent_emails.promise_answer(tx, answer))
-    await world.app.store.write(
-        lambda tx: sent_emails.spend_new_addresses(tx, EmailQuota.LINKS, world.now, 1, 1)
+    await world.app.store.write(lambda tx: sent_emails.save_sent_email(tx, letter))
+    answer = sent_emails.EmailResponse(
+        key="k3y", account=str(reader), in_reply_to="", reply="", created_at=world.now
     )
-    await world.app.store.write(lambda tx: delegations.add(tx, reader, 1))
-    await world.app.store.write(lambda tx: email_changes.add(tx, "ch4nge", reader, world.now))
-    await world.app.store.write(lambda tx: revocations.revoke(tx, reader, world.now))
+    await world.app.store.write(lambda tx: sent_emails.enqueue_response(tx, answer))
+    await world.app.store.write(
+        lambda tx: sent_emails.spend_email_quota(tx, EmailQuota.LINKS, world.now, 1, 1)
+    )
+    await world.app.store.write(lambda tx: delegations.add_delegation(tx, reader, 1))
+    await world.app.store.write(lambda tx: email_changes.add_email_change(tx, "ch4nge", reader, world.now))
+    await world.app.store.write(lambda tx: revocations.revoke_account(tx, reader, world.now))
 
 
 def write(file: Path) -> None:
@@ -117,10 +125,10 @@ def load(database: Database, name: str) -> datetime:
     tables = json.loads((FOLDER / f"{name}.json").read_text(encoding="utf-8"))
     at = datetime.fromisoformat(tables.pop("at"))
     _, (version,) = tables.pop("alembic_version")
-    upgrade(database, version)
-    with database.schema_change() as connection:
+    upgrade_schema(database, version)
+    with database.begin_schema_change() as connection:
         order = list(tables)  # SQLite checks references at the end of the migration.
-        if not database.sqlite:
+        if not database.is_sqlite:
             connection.exec_driver_sql("SET LOCAL TIME ZONE 'UTC'")
             order = [table for table, _ in sa.inspect(connection).get_sorted_table_and_fkc_names() if table]
         for table in order:

@@ -9,10 +9,10 @@ from pathlib import Path
 from types import TracebackType
 from typing import Self
 
-from tests.support.harness import PATIENCE
+from tests.support.harness import TIMEOUT_SECONDS
 
 
-class Wire:
+class PostgresProxy:
     """A proxy that forwards traffic in both directions.
 
     When `drop_next_commit` is set, the next commit reaches the server but its response is lost. Unless
@@ -26,9 +26,9 @@ class Wire:
         name = f".s.PGSQL.{port[1] if port else 5432}"
         self._server = Path(host[1].replace("%2F", "/"), name)
         self.url = url.replace(host[1], str(folder))
-        self.cut = False
-        self.mends = True
-        self._dead = False
+        self.drop_next_commit = False
+        self.allows_reconnect = True
+        self._is_down = False
         self._committing: socket.socket | None = None
         self._committed = threading.Event()
         self._listener = socket.socket(socket.AF_UNIX)
@@ -40,14 +40,14 @@ class Wire:
         return self
 
     def __exit__(
-        self, kind: type[BaseException] | None, fault: BaseException | None, trace: TracebackType | None
+        self, exc_type: type[BaseException] | None, exc: BaseException | None, traceback: TracebackType | None
     ) -> None:
         self._listener.close()
 
-    def mend(self) -> None:
+    def restore(self) -> None:
         """Wait until the server has committed, then accept connections again."""
-        assert self._committed.wait(PATIENCE)
-        self._dead = False
+        assert self._committed.wait(TIMEOUT_SECONDS)
+        self._is_down = False
 
     def _accept(self) -> None:
         while True:
@@ -55,19 +55,19 @@ class Wire:
                 client, _ = self._listener.accept()
             except OSError:
                 return
-            if self._dead:
+            if self._is_down:
                 client.close()
                 continue
             server = socket.socket(socket.AF_UNIX)
             server.connect(str(self._server))
-            threading.Thread(target=self._ask, args=(client, server), daemon=True).start()
-            threading.Thread(target=self._pass, args=(server, client), daemon=True).start()
+            threading.Thread(target=self._forward_requests, args=(client, server), daemon=True).start()
+            threading.Thread(target=self._forward_responses, args=(server, client), daemon=True).start()
 
-    def _ask(self, client: socket.socket, server: socket.socket) -> None:
+    def _forward_requests(self, client: socket.socket, server: socket.socket) -> None:
         try:
             while data := client.recv(65536):
-                if self.cut and b"COMMIT" in data:
-                    self.cut, self._dead = False, not self.mends
+                if self.drop_next_commit and b"COMMIT" in data:
+                    self.drop_next_commit, self._is_down = False, not self.allows_reconnect
                     self._committing = server
                     client.shutdown(socket.SHUT_RDWR)  # The response is lost.
                     server.sendall(data)
@@ -78,7 +78,7 @@ class Wire:
         finally:
             client.close()
 
-    def _pass(self, server: socket.socket, client: socket.socket) -> None:
+    def _forward_responses(self, server: socket.socket, client: socket.socket) -> None:
         try:
             while data := server.recv(65536):
                 if server is self._committing:

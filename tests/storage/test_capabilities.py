@@ -3,7 +3,7 @@
 import pytest
 
 from bot.addresses import AccountRef
-from bot.models.delivery_log import Reason
+from bot.models.delivery_log import DeliveryReason
 from bot.models.interactions import CapabilityRegistry, PlatformCapabilities
 from storage.account import notifications
 from storage.db.database import Database
@@ -12,18 +12,22 @@ from storage.session import UnitOfWork
 from tests.support.harness import START
 
 
-@pytest.mark.parametrize(("requires_opt_in", "obstacle"), [(True, Reason.NOT_OPTED_IN), (False, None)])
+@pytest.mark.parametrize(
+    ("requires_opt_in", "obstacle"), [(True, DeliveryReason.NOT_OPTED_IN), (False, None)]
+)
 async def test_private_messages_wait_for_a_required_opt_in(
-    database_url: str, requires_opt_in: bool, obstacle: Reason | None
+    database_url: str, requires_opt_in: bool, obstacle: DeliveryReason | None
 ) -> None:
-    def find_obstacle(tx: UnitOfWork) -> Reason | None:
-        settings = notifications.find_settings(tx, tx.person_of(AccountRef("pager", "", "ana"), "Ana", START))
+    def find_obstacle(tx: UnitOfWork) -> DeliveryReason | None:
+        settings = notifications.find_settings(
+            tx, tx.get_or_create_person(AccountRef("pager", "", "ana"), "Ana", START)
+        )
         assert settings is not None
         return settings.find_obstacle(START)
 
     database = Database(database_url)
-    database.take()
-    database.prepare()
+    database.acquire_lock()
+    database.ensure_schema()
     store = Store(
         database, CapabilityRegistry({"pager": PlatformCapabilities(requires_opt_in=requires_opt_in)})
     )
@@ -31,4 +35,4 @@ async def test_private_messages_wait_for_a_required_opt_in(
         assert await store.write(find_obstacle) == obstacle
     finally:
         store.close()
-        database.release()
+        database.release_lock()

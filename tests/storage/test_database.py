@@ -9,26 +9,26 @@ from pathlib import Path
 import pytest
 import sqlalchemy as sa
 
-from storage.db.database import Database, head_version
+from storage.db.database import Database, get_head_version
 from storage.db.errors import StorageError, StorageErrorKind
 from storage.db.store import Store
 from storage.groups.tables import PERSON, PersonRow
 from storage.session import UnitOfWork
 from tests.support.harness import START
 
-_FORGET = sa.delete(PERSON).where(PERSON.c.id == sa.bindparam("which", type_=sa.Integer))
-_CREATED = sa.select(PERSON.c.created_at).order_by(PERSON.c.id)
+_DELETE_PERSON = sa.delete(PERSON).where(PERSON.c.id == sa.bindparam("which", type_=sa.Integer))
+_SELECT_CREATED_AT = sa.select(PERSON.c.created_at).order_by(PERSON.c.id)
 
 
-def add(tx: UnitOfWork, created_at: datetime = START) -> int:
-    return tx.save(PersonRow(name="zoe", language="", zone="", created_at=created_at)).id
+def add_person(tx: UnitOfWork, created_at: datetime = START) -> int:
+    return tx.save(PersonRow(name="zoe", language="", timezone="", created_at=created_at)).id
 
 
-async def test_the_number_of_a_row_is_never_given_twice(store: Store) -> None:
+async def test_row_id_is_never_reused(store: Store) -> None:
     """An old button must never act on a new entity."""
-    first = await store.write(add)
-    await store.write(lambda tx: tx.exec(_FORGET, params={"which": first}).rowcount)
-    assert await store.write(add) > first
+    first = await store.write(add_person)
+    await store.write(lambda tx: tx.exec(_DELETE_PERSON, params={"which": first}).rowcount)
+    assert await store.write(add_person) > first
 
 
 @pytest.mark.parametrize(
@@ -40,39 +40,39 @@ async def test_the_number_of_a_row_is_never_given_twice(store: Store) -> None:
         datetime(9998, 12, 31, 23, 59, 59, 999999, tzinfo=UTC),
     ],
 )
-async def test_a_moment_comes_back_as_it_was(store: Store, timestamp: datetime) -> None:
-    await store.write(lambda tx: add(tx, timestamp))
-    ((stored,),) = await store.read(lambda tx: list(tx.exec(_CREATED)))
+async def test_timestamp_round_trips_as_utc(store: Store, timestamp: datetime) -> None:
+    await store.write(lambda tx: add_person(tx, timestamp))
+    ((stored,),) = await store.read(lambda tx: list(tx.exec(_SELECT_CREATED_AT)))
     assert stored == timestamp
     assert stored.tzinfo is UTC
 
 
-async def test_a_moment_without_a_zone_is_refused(store: Store) -> None:
+async def test_naive_timestamp_is_rejected(store: Store) -> None:
     with pytest.raises(sa.exc.StatementError, match="without a zone"):
-        await store.write(lambda tx: add(tx, datetime(2026, 12, 1)))  # noqa: DTZ001 - that is the point
-    assert await store.read(lambda tx: list(tx.exec(_CREATED))) == []
+        await store.write(lambda tx: add_person(tx, datetime(2026, 12, 1)))  # noqa: DTZ001 - that is the point
+    assert await store.read(lambda tx: list(tx.exec(_SELECT_CREATED_AT))) == []
 
 
-def test_one_bot_at_a_time_uses_a_file(tmp_path: Path) -> None:
+def test_only_one_instance_can_use_a_sqlite_file(tmp_path: Path) -> None:
     one, other = (Database(f"sqlite:///{tmp_path}/convenor.db") for _ in range(2))
-    one.take()
+    one.acquire_lock()
     with pytest.raises(StorageError) as raised:
-        other.take()
+        other.acquire_lock()
     assert raised.value.kind is StorageErrorKind.IN_USE
-    one.release()
-    other.take()
-    other.release()
+    one.release_lock()
+    other.acquire_lock()
+    other.release_lock()
 
 
-def test_several_that_start_at_once_on_nothing_make_one_database(empty_url: str) -> None:
+def test_concurrent_startups_create_one_schema(empty_url: str) -> None:
     databases = [Database(empty_url) for _ in range(4)]
     with ThreadPoolExecutor(4) as executor:
-        for future in [executor.submit(database.prepare) for database in databases]:
+        for future in [executor.submit(database.ensure_schema) for database in databases]:
             future.result(20)
-    assert databases[0].version() == head_version()
+    assert databases[0].read_version() == get_head_version()
 
 
-def test_every_connection_to_a_file_keeps_what_it_promises(tmp_path: Path) -> None:
+def test_every_sqlite_connection_has_the_required_pragmas(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
     for writes in (True, False):
         connection = database.connect(writes=writes)
@@ -92,6 +92,6 @@ def test_every_connection_to_a_file_keeps_what_it_promises(tmp_path: Path) -> No
 @pytest.mark.parametrize(
     "url", ["", "convenor.db", "mysql://host/name", "sqlite", "http://example.org", "://"]
 )
-def test_an_address_that_is_none_is_told(url: str) -> None:
+def test_invalid_database_url_is_rejected(url: str) -> None:
     with pytest.raises(StorageError, match=r"sqlite:///FILE or postgresql\+psycopg://"):
         Database(url)

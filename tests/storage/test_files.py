@@ -13,24 +13,24 @@ import psycopg
 import pytest
 
 from bot.models.interactions import CapabilityRegistry
-from storage.db.backup import copy
+from storage.db.backup import create_backup
 from storage.db.database import Database
 from storage.db.errors import StorageError, StorageErrorKind
-from storage.db.store import Connection, Store
+from storage.db.store import ReconnectingConnection, Store
 from storage.polls import polls, secret_ballots, secret_keys
 from storage.session import UnitOfWork
 from tests.support.harness import START, World
-from tests.support.scenarios.poll_group import CIVIL, seated
-from tests.support.stores import count, make_group
+from tests.support.scenarios.poll_group import CIVIL, create_group_with
+from tests.support.stores import commit_group, increment_counter
 
 pytestmark = pytest.mark.threads
 
 
-def contents(url: str) -> bytes:
+def read_database_files(url: str) -> bytes:
     """Return the bytes of all database files, including PostgreSQL's write-ahead log and our key file."""
     database = Database(url)
-    if database.sqlite:
-        files = [*database.beside("").parent.glob("convenor.db*")]
+    if database.is_sqlite:
+        files = [*database.get_sidecar_path("").parent.glob("convenor.db*")]
     else:
         with psycopg.connect(url.replace("+psycopg", ""), autocommit=True) as connection:
             connection.execute("CHECKPOINT")
@@ -39,35 +39,35 @@ def contents(url: str) -> bytes:
                 "SELECT oid FROM pg_database WHERE datname = current_database()"
             ).fetchone() or ("",)
         files = [*Path(folder, "base", str(number)).iterdir(), *Path(folder, "pg_wal").glob("0*")]
-        files.append(database.beside(secret_keys.KEYS))
+        files.append(database.get_sidecar_path(secret_keys.KEY_FILE_SUFFIX))
     return b"".join(file.read_bytes() for file in files)
 
 
-async def test_after_the_close_nobody_can_be_linked_to_a_secret_vote(world: World) -> None:
+async def test_closed_secret_poll_cannot_be_linked_to_voters_from_the_files(world: World) -> None:
     """The attacker has every file and knows the membership ids of the twelve voters.
 
     The files are read as soon as the reply arrives, which is equivalent to a crash at that time.
     """
-    voters = await seated(world, **dict.fromkeys((f"p{number}" for number in range(12)), CIVIL))
-    assert (await voters[0].says('/poll open "Where?" options:"Nairobi | Geneva" secret:yes')).ok
+    voters = await create_group_with(world, **dict.fromkeys((f"p{number}" for number in range(12)), CIVIL))
+    assert (await voters[0].send('/poll open "Where?" options:"Nairobi | Geneva" secret:yes')).ok
     for number, voter in enumerate(voters):
-        assert (await voter.says(f"/poll vote P-1 {'Nairobi' if number % 3 else 'Geneva'}")).ok
+        assert (await voter.send(f"/poll vote P-1 {'Nairobi' if number % 3 else 'Geneva'}")).ok
 
     def read_secrets(tx: UnitOfWork) -> tuple[bytes, list[bytes]]:
         poll = polls.find_by_number(tx, 1, 1, None)
         assert poll is not None
-        secret = secret_ballots.secret_of(tx, poll.id)
+        secret = secret_ballots.find_secret(tx, poll.id)
         assert secret is not None
         return secret.encode(), [
-            secret_ballots.tag(secret, membership_id).encode() for membership_id in range(1, 13)
+            secret_ballots.compute_tag(secret, membership_id).encode() for membership_id in range(1, 13)
         ]
 
-    key, tags = await world.reads(read_secrets)
-    before = contents(world.url)
+    key, tags = await world.read_db(read_secrets)
+    before = read_database_files(world.url)
     assert key in before
     assert all(tag in before for tag in tags)
-    assert (await voters[0].says("/poll close P-1")).ok
-    after = contents(world.url)
+    assert (await voters[0].send("/poll close P-1")).ok
+    after = read_database_files(world.url)
     assert key not in after
     assert not [tag for tag in tags if re.search(tag + rb".{0,9}#[12]", after, re.DOTALL)], (
         "nor read without it"
@@ -76,88 +76,93 @@ async def test_after_the_close_nobody_can_be_linked_to_a_secret_vote(world: Worl
 
 async def test_a_backup_has_neither_the_key_nor_the_votes_of_a_secret_poll(tmp_path: Path) -> None:
     world = World(f"sqlite:///{tmp_path / 'convenor.db'}")
-    await world.stage.open()
-    ana, _ = await seated(world, ana=CIVIL, ben=CIVIL)
+    await world.simulation.open()
+    ana, _ = await create_group_with(world, ana=CIVIL, ben=CIVIL)
     for line in ('/poll open "Green tea?" secret:yes', "/poll vote P-1 yes"):
-        assert (await ana.says(line)).ok
-    key = await world.reads(lambda tx: secret_ballots.secret_of(tx, 1))
+        assert (await ana.send(line)).ok
+    key = await world.read_db(lambda tx: secret_ballots.find_secret(tx, 1))
     assert key is not None
-    copy(Database(world.url), tmp_path / "backup.db", world.now)
-    await world.stage.close()
-    for secret in (key, secret_ballots.tag(key, 1)):
-        assert secret.encode() in contents(world.url)
+    create_backup(Database(world.url), tmp_path / "backup.db", world.now)
+    await world.simulation.close()
+    for secret in (key, secret_ballots.compute_tag(key, 1)):
+        assert secret.encode() in read_database_files(world.url)
         assert secret.encode() not in (tmp_path / "backup.db").read_bytes()
 
 
-def rights(folder: Path, files: str) -> dict[str, str]:
-    return {file.name: oct(file.stat().st_mode & 0o777) for file in folder.glob(files)}
+def map_file_modes(folder: Path, pattern: str) -> dict[str, str]:
+    return {file.name: oct(file.stat().st_mode & 0o777) for file in folder.glob(pattern)}
 
 
 async def test_only_the_owner_can_read_the_files(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
     (tmp_path / "convenor.db").touch(0o644)
-    database.take()
-    database.prepare()
+    database.acquire_lock()
+    database.ensure_schema()
     store = Store(database)
     try:
-        await make_group(store)
-        assert rights(tmp_path, "*") == {
+        await commit_group(store)
+        assert map_file_modes(tmp_path, "*") == {
             f"convenor.db{end}": "0o600" for end in ("", "-wal", "-shm", ".lock")
         }
     finally:
         store.close()
-        database.release()
+        database.release_lock()
 
 
-def test_a_second_bot_is_kept_off_also_behind_a_link(tmp_path: Path) -> None:
+def test_file_lock_also_applies_through_a_symlink(tmp_path: Path) -> None:
     one = Database(f"sqlite:///{tmp_path}/convenor.db")
-    one.take()
+    one.acquire_lock()
     (tmp_path / "link.db").symlink_to(tmp_path / "convenor.db")
     with pytest.raises(StorageError) as raised:
-        Database(f"sqlite:///{tmp_path}/link.db").take()
+        Database(f"sqlite:///{tmp_path}/link.db").acquire_lock()
     assert raised.value.kind is StorageErrorKind.IN_USE
-    one.release()
+    one.release_lock()
 
 
-async def test_a_copy_is_whole_and_private_while_the_bot_writes(tmp_path: Path) -> None:
+async def test_backup_during_writes_is_complete_and_private(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
-    database.prepare()
+    database.ensure_schema()
     store = Store(database)
     try:
-        group = await make_group(store)
-        writing = [asyncio.ensure_future(store.write(lambda tx: count(tx, group))) for _ in range(50)]
+        group = await commit_group(store)
+        writing = [
+            asyncio.ensure_future(store.write(lambda tx: increment_counter(tx, group))) for _ in range(50)
+        ]
         backup = tmp_path / "copy.db"
-        assert await asyncio.to_thread(copy, database, backup, START) == 1
+        assert await asyncio.to_thread(create_backup, database, backup, START) == 1
         await asyncio.gather(*writing)
-        assert rights(tmp_path, "copy*") == {"copy.db": "0o600"}
-        assert Database(f"sqlite:///{backup}").version() == database.version()
+        assert map_file_modes(tmp_path, "copy*") == {"copy.db": "0o600"}
+        assert Database(f"sqlite:///{backup}").read_version() == database.read_version()
     finally:
         store.close()
 
 
-async def test_when_another_program_holds_the_file_all_are_told_at_once(tmp_path: Path) -> None:
+async def test_external_lock_fails_all_queued_writes_together(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
-    database.patience = 0.5
-    database.prepare()
+    database.busy_timeout_seconds = 0.5
+    database.ensure_schema()
     store = Store(database)
     try:
-        group = await make_group(store)
+        group = await commit_group(store)
         with closing(sqlite3.connect(tmp_path / "convenor.db", isolation_level=None)) as other:
             other.execute("BEGIN IMMEDIATE")
             started = time.monotonic()
-            writes = [store.write(lambda tx: count(tx, group), long=number % 2 == 0) for number in range(40)]
+            writes = [
+                store.write(lambda tx: increment_counter(tx, group), long=number % 2 == 0)
+                for number in range(40)
+            ]
             results = await asyncio.gather(*writes, return_exceptions=True)
             elapsed = time.monotonic() - started
         assert {type(result) for result in results} == {StorageError}
-        assert elapsed < 10 * database.patience, "each waited for itself"
-        assert await store.write(lambda tx: count(tx, group)) == 1
+        assert elapsed < 10 * database.busy_timeout_seconds, "each waited for itself"
+        assert await store.write(lambda tx: increment_counter(tx, group)) == 1
     finally:
         store.close()
 
 
-async def test_a_fault_of_the_disk_is_told_though_sqlite_has_ended_the_transaction(tmp_path: Path) -> None:
+async def test_disk_error_is_reported_after_sqlite_rolls_back(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
-    database.prepare()
+    database.ensure_schema()
     store = Store(database)
 
     def fail(tx: UnitOfWork) -> None:
@@ -172,11 +177,11 @@ async def test_a_fault_of_the_disk_is_told_though_sqlite_has_ended_the_transacti
         store.close()
 
 
-def test_deleted_secrets_leave_the_files_though_the_connection_was_closed(tmp_path: Path) -> None:
+def test_secret_cleanup_is_pending_at_startup_and_not_after_it_has_run(tmp_path: Path) -> None:
     database = Database(f"sqlite:///{tmp_path}/convenor.db")
-    database.prepare()
-    connection = Connection(database, CapabilityRegistry(), writes=True)
-    assert connection.pause == 0.0, "we may have been killed before"
-    connection.clean()
+    database.ensure_schema()
+    connection = ReconnectingConnection(database, CapabilityRegistry(), writes=True)
+    assert connection.seconds_until_scrub == 0.0, "we may have been killed before"
+    connection.scrub_secrets()
     connection.close()
-    assert connection.pause is None
+    assert connection.seconds_until_scrub is None

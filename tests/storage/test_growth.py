@@ -7,25 +7,25 @@ from pathlib import Path
 import pytest
 
 from tests.bench.outbox import count_steps
-from tests.support.growth import measure, measure_age
+from tests.support.growth import measure_by_age, measure_by_size
 
-MOST = 1.2
+MAX_COST_RATIO = 1.2
 
 
 @pytest.mark.slow
-async def test_other_groups_and_old_cards_cost_nothing(tmp_path: Path) -> None:
-    few, many = await measure(tmp_path)
+async def test_cost_does_not_grow_with_other_groups_and_old_cards(tmp_path: Path) -> None:
+    few, many = await measure_by_size(tmp_path)
     ratios = {name: many[name] / few[name] for name in few}
-    assert all(ratio <= MOST for ratio in ratios.values()), ratios
+    assert all(ratio <= MAX_COST_RATIO for ratio in ratios.values()), ratios
 
 
 @pytest.mark.slow
-async def test_five_years_cost_an_inbox_a_vote_the_pinned_card_and_pages_nothing(tmp_path: Path) -> None:
-    young, old = await measure_age(tmp_path)
+async def test_cost_does_not_grow_with_five_years_of_history(tmp_path: Path) -> None:
+    young, old = await measure_by_age(tmp_path)
     ratios = {name: old[name] / young[name] for name in young}
     assert ratios.pop("card of a meeting") <= 3, "it looks through old topics for those that were not reached"
-    assert all(ratio <= MOST for ratio in ratios.values()), {
-        n: (young[n], old[n]) for n in ratios if ratios[n] > MOST
+    assert all(ratio <= MAX_COST_RATIO for ratio in ratios.values()), {
+        n: (young[n], old[n]) for n in ratios if ratios[n] > MAX_COST_RATIO
     }
 
 

@@ -1,37 +1,38 @@
 """No command blocks others, even when 5,000 people have each voted on 100 items."""
 
 from __future__ import annotations
+
 import sqlite3
 from contextlib import closing
 from datetime import timedelta
 from itertools import pairwise
 from pathlib import Path
+
 import pytest
+
 from bot.models.interactions import Reply
 from bot.rendering.plain_text import render_plain_reply
 from commands.polls.api.results import determination
 from storage.engine import outbox
 from storage.polls import polls
-from tests.bench.group_builder import CREATOR
-from tests.bench.group_builder import Hall
-from tests.bench.group_builder import voter
-from tests.support.growth import counted
+from tests.bench.group_builder import CREATOR, BenchGroup, format_voter_name
+from tests.support.growth import count_sqlite_steps
 
 pytestmark = pytest.mark.threads
 
-PEOPLE, PARTS = 5_000, 100
-TIMERS = "poll check", "poll expire", "meeting remind", "member invited", "rota start"
-VOTES = "SELECT poll_id, membership_id, digest, choice, choice_salt FROM ballot ORDER BY poll_id"
-SAME_VOTE = """
+PEOPLE, ITEMS = 5_000, 100
+JOB_KINDS = "poll check", "poll expire", "meeting remind", "member invited", "rota start"
+SELECT_BALLOTS = "SELECT poll_id, membership_id, digest, choice, choice_salt FROM ballot ORDER BY poll_id"
+COPY_BALLOT = """
     INSERT INTO ballot (poll_id, membership_id, digest, choice, choice_salt, reason, reason_salt, entered_by)
     SELECT ?1, id, ?3, ?4, ?5, '', '', 0 FROM membership WHERE id != ?2 ORDER BY id
 """
 
 
 @pytest.mark.slow
-async def test_each_step_in_the_life_of_a_large_whole_is_short(tmp_path: Path) -> None:
-    with counted(every=1000) as count:
-        hall, too_long = Hall(tmp_path, PEOPLE), dict[str, int]()
+async def test_every_operation_on_a_large_multipart_poll_is_short(tmp_path: Path) -> None:
+    with count_sqlite_steps(interval=1000) as count:
+        hall, too_long = BenchGroup(tmp_path, PEOPLE), dict[str, int]()
 
         async def measure(limit: int, user: str, line: str) -> str:
             """Run a command, and note whether it or one of its jobs exceeds `limit` thousand SQLite steps.
@@ -39,30 +40,30 @@ async def test_each_step_in_the_life_of_a_large_whole_is_short(tmp_path: Path) -
             docs/speed.md gives the corresponding times.
             """
             readings = [count()]
-            reply = await hall.says(user, line)
+            reply = await hall.run_command(user, line)
             readings.append(count())
-            readings += [count() async for _ in hall.timers(*TIMERS)]
+            readings += [count() async for _ in hall.run_jobs(*JOB_KINDS)]
             if (steps := max(after - before for before, after in pairwise(readings)) // 1000) > limit:
                 too_long[line[:30]] = steps
             assert isinstance(reply, Reply)
-            return render_plain_reply(reply, reply.reader)
+            return render_plain_reply(reply, reply.locale)
 
-        await hall.fill()
-        items = "|".join(f"Part {n}" for n in range(1, PARTS + 1))
+        await hall.populate()
+        items = "|".join(f"Part {n}" for n in range(1, ITEMS + 1))
         await measure(1200, CREATOR, f'/poll "Adopt the report?" parts:"{items}"')
-        await measure(20, voter(0), "/vote P-2 yes")
+        await measure(20, format_voter_name(0), "/vote P-2 yes")
         assert "the channel sees this poll again" in await measure(480, CREATOR, "/poll P-2 nudge")
         with closing(sqlite3.connect(hall.path)) as connection, connection:
-            connection.executemany(SAME_VOTE, connection.execute(VOTES).fetchall())
+            connection.executemany(COPY_BALLOT, connection.execute(SELECT_BALLOTS).fetchall())
             assert connection.execute("SELECT count(*) FROM roll_entry").fetchone() == (2 * (PEOPLE + 1),)
         await measure(600, "zoe", "/join government")
         await measure(200, "zoe", "/vote P-2 no")
-        await measure(330, voter(1), "/privacy erase sure:yes")
+        await measure(330, format_voter_name(1), "/privacy erase sure:yes")
         for line in ('edit "Reject it?"', 'edit "Adopt the report?"', "cancel", "reopen"):
             await measure(740, CREATOR, f"/poll P-2 {line}")
         await measure(740, CREATOR, '/poll P-2.5 edit "Another part"')
         await measure(580, CREATOR, "/poll P-2.5 cancel")
-        hall.clock.move(timedelta(days=1))
+        hall.clock.advance(timedelta(days=1))
         assert (
             await measure(330, CREATOR, "/poll P-2 close")
             == "Voting has ended. The result comes in a moment."
@@ -73,7 +74,7 @@ async def test_each_step_in_the_life_of_a_large_whole_is_short(tmp_path: Path) -
         await measure(360, CREATOR, '/meeting move M-1 "3 hours later"')
         before = count()
         await hall.app.store.read(
-            lambda tx: [determination.evidence(tx, item) for item in polls.list_items(tx, 2)[5:]]
+            lambda tx: [determination.collect_evidence(tx, item) for item in polls.list_items(tx, 2)[5:]]
         )
         assert count() - before < 100_000, "to declare the outcomes of all parts, no vote is read"
         await hall.app.store.write(
@@ -83,11 +84,11 @@ async def test_each_step_in_the_life_of_a_large_whole_is_short(tmp_path: Path) -
         await measure(530, CREATOR, '/rota create "notes" "every monday"')
         await measure(440, CREATOR, '/rota override T-1 @voter2 "Ill"')
         await measure(200, CREATOR, '/election open "Who?" facilitator until:2030-12-31 per_organisation:1')
-        await measure(200, voter(2), '/election stand P-3 "Me"')
-        hall.clock.move(timedelta(days=6))
-        await measure(430, voter(2), "/rota next")  # A turn begins.
-        hall.clock.move(timedelta(days=9))
-        await measure(1350, voter(2), "/poll P-3")  # Voting in the election opens.
-        assert "voter2" in await measure(200, voter(2), "/poll P-4")
+        await measure(200, format_voter_name(2), '/election stand P-3 "Me"')
+        hall.clock.advance(timedelta(days=6))
+        await measure(430, format_voter_name(2), "/rota next")  # A turn begins.
+        hall.clock.advance(timedelta(days=9))
+        await measure(1350, format_voter_name(2), "/poll P-3")  # Voting in the election opens.
+        assert "voter2" in await measure(200, format_voter_name(2), "/poll P-4")
         await hall.app.close()
     assert not too_long

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from storage.account.merging import FORGOTTEN
+from storage.account.merging import PER_PERSON_TABLES
 from storage.db.registry import metadata
 from storage.groups.tables import ACCOUNT, MEMBERSHIP
 
 
-def test_every_table_that_names_a_person_is_decided_on() -> None:
+def test_merging_handles_every_table_that_references_a_person() -> None:
     named = {
         table.name
         for table in metadata.tables.values()
         if any(key.column.table.name == "person" for key in table.foreign_keys)
     }
-    assert named == {table.name for table in (ACCOUNT, MEMBERSHIP, *FORGOTTEN)}, (
+    assert named == {table.name for table in (ACCOUNT, MEMBERSHIP, *PER_PERSON_TABLES)}, (
         "say in storage/account/merging.py what becomes of its rows when two persons become one"
     )

@@ -6,8 +6,8 @@ import sqlalchemy as sa
 
 from bot.models.members import Role
 from storage.account import merging, retention
-from storage.account.erasure import erase
-from storage.account.retention import Forgetting
+from storage.account.erasure import erase_person
+from storage.account.retention import RetentionCountdown
 from storage.digests import schedules
 from storage.groups.tables import MEMBERSHIP, PersonRow
 from storage.integrations import recipients
@@ -20,52 +20,52 @@ BEN = 2
 """The id of the second person and of their membership, and their participant number."""
 
 
-async def found_group(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea"')
-    assert (await ben.says("/member join government")).ok
+async def set_up_group(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea"')
+    assert (await ben.send("/member join government")).ok
 
 
-def start_countdown(tx: UnitOfWork) -> Forgetting:
-    retention.keep(tx, Forgetting(person_id=BEN, at=START, counted_at=START))
-    (countdown,) = retention.under_way(tx)
+def start_countdown(tx: UnitOfWork) -> RetentionCountdown:
+    retention.save_countdown(tx, RetentionCountdown(person_id=BEN, started_at=START, counted_at=START))
+    (countdown,) = retention.list_running_countdowns(tx)
     return countdown
 
 
 async def test_erasure_updates_loaded_rows(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
         membership, person, countdown = (
-            memberships.get_row(tx, BEN),
-            people.get_row(tx, BEN),
+            memberships.get_membership_row(tx, BEN),
+            people.get_person_row(tx, BEN),
             start_countdown(tx),
         )
         membership.affiliation = "Tea Company"
-        erase(tx, BEN, {(1, BEN): "participant 2"}, (), world.now, "key")
+        erase_person(tx, BEN, {(1, BEN): "participant 2"}, (), world.now, "key")
         assert (membership.name, membership.affiliation) == ("participant 2", "")
         assert membership.person_id != BEN
         assert person not in tx
         assert countdown not in tx
-        assert retention.of_person(tx, BEN) is None
+        assert retention.find_countdown(tx, BEN) is None
 
-    await found_group(world)
+    await set_up_group(world)
     await world.app.store.write(check)
 
 
 async def test_merging_updates_loaded_rows(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
-        first = people.add_expected(tx, "Benjamin", world.now)
+        first = people.add_placeholder_person(tx, "Benjamin", world.now)
         membership, person, countdown = (
-            memberships.get_row(tx, BEN),
-            people.get_row(tx, BEN),
+            memberships.get_membership_row(tx, BEN),
+            people.get_person_row(tx, BEN),
             start_countdown(tx),
         )
-        merging.absorb(tx, first, BEN)
+        merging.absorb_person(tx, first, BEN)
         assert membership.person_id == first
         assert person not in tx
         assert countdown not in tx
         assert tx.get(PersonRow, BEN) is None
 
-    await found_group(world)
+    await set_up_group(world)
     await world.app.store.write(check)
 
 
@@ -76,29 +76,29 @@ async def test_a_new_countdown_replaces_the_loaded_one(world: World) -> None:
         assert start_countdown(tx) is countdown
         assert (countdown.days, countdown.is_warned) == (0, False)
 
-    await found_group(world)
+    await set_up_group(world)
     await world.app.store.write(check)
 
 
 async def test_a_membership_is_read_again_without_losing_assignments(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
-        row = memberships.get_row(tx, BEN)
+        row = memberships.get_membership_row(tx, BEN)
         tx.exec(sa.update(MEMBERSHIP).where(MEMBERSHIP.c.id == BEN).values(temporary_role=Role.FACILITATOR))
         row.region = "Africa"
-        assert memberships.get_row(tx, BEN) is row
-        assert (row.region, row.lent_role) == ("Africa", Role.FACILITATOR)
+        assert memberships.get_membership_row(tx, BEN) is row
+        assert (row.region, row.temporary_role) == ("Africa", Role.FACILITATOR)
 
-    await found_group(world)
+    await set_up_group(world)
     await world.app.store.write(check)
 
 
 async def test_changing_the_owner_of_a_recipient_updates_its_loaded_row(world: World) -> None:
     def check(tx: UnitOfWork) -> None:
-        report = schedules.add(tx, "key", 1, "report", "", START, None)
+        report = schedules.add_schedule(tx, "key", 1, "report", "", START, None)
         recipients.set_owner(tx, RecipientKind.REPORT, report.key, BEN)
         assert report.owner_number == BEN
         recipients.pause_all(tx)
         assert report.owner_number == recipients.NO_OWNER
 
-    await found_group(world)
+    await set_up_group(world)
     await world.app.store.write(check)

@@ -9,51 +9,51 @@ from tempfile import TemporaryDirectory
 import pytest
 
 from bot.errors import ErrorCode
-from tests.storage.tcp_proxy import Wire
+from tests.storage.tcp_proxy import PostgresProxy
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import entries, four
+from tests.support.scenarios.poll_group import create_group_of_four, list_audit_kinds
 
 pytestmark = pytest.mark.threads
 
 
 @pytest.fixture
-def proxy(postgres_url: str) -> Iterator[Wire]:
+def proxy(postgres_url: str) -> Iterator[PostgresProxy]:
     with TemporaryDirectory(prefix="wire") as folder:  # The path of a socket has to be short.
-        yield Wire(postgres_url, Path(folder))
+        yield PostgresProxy(postgres_url, Path(folder))
 
 
-async def test_a_commit_whose_answer_is_lost_is_done_once_and_answered(proxy: Wire) -> None:
+async def test_commit_with_a_lost_response_is_applied_once_and_confirmed(proxy: PostgresProxy) -> None:
     with proxy:
         world = World(proxy.url)
-        await world.stage.open()
+        await world.simulation.open()
         try:
-            ana, ben, *_ = await four(world)
-            await ana.says('/poll open "Adopt?"')
-            proxy.cut = True
-            result = await ben.presses("Yes", on="P-1")
+            ana, ben, *_ = await create_group_of_four(world)
+            await ana.send('/poll open "Adopt?"')
+            proxy.drop_next_commit = True
+            result = await ben.click("Yes", on="P-1")
             assert result.ok, result.text
-            assert (await entries(world, "P-1")).count("ballot.cast") == 1
+            assert (await list_audit_kinds(world, "P-1")).count("ballot.cast") == 1
         finally:
-            await world.stage.close()
+            await world.simulation.close()
 
 
 @pytest.mark.logs_errors("store_unavailable")
-async def test_who_cannot_be_answered_for_sure_is_told_so_and_can_look(proxy: Wire) -> None:
+async def test_unknown_commit_outcome_is_reported_to_the_user(proxy: PostgresProxy) -> None:
     with proxy:
         world = World(proxy.url)
-        await world.stage.open()
+        await world.simulation.open()
         try:
-            ana, ben, *_ = await four(world)
-            await ana.says('/poll open "Adopt?"')
-            proxy.cut, proxy.mends = True, False
-            button = world.stage.pressed("ben", "Yes", "P-1")
+            ana, ben, *_ = await create_group_of_four(world)
+            await ana.send('/poll open "Adopt?"')
+            proxy.drop_next_commit, proxy.allows_reconnect = True, False
+            button = world.simulation.find_click_request("ben", "Yes", "P-1")
             assert button is not None
-            reply = await world.sends(button)
-            world.stage.answer = reply
+            reply = await world.dispatch(button)
+            world.simulation.last_response = reply
             assert "I cannot tell whether this was done" in str(reply)
-            proxy.mend()
-            shown = await ben.says("/poll show P-1")
-            assert shown.why is not ErrorCode.BUSY
+            proxy.restore()
+            shown = await ben.send("/poll show P-1")
+            assert shown.error_code is not ErrorCode.BUSY
             assert "You voted yes" in shown.text
         finally:
-            await world.stage.close()
+            await world.simulation.close()

@@ -6,14 +6,14 @@ import psycopg
 import pytest
 
 from storage.db.database import Database
-from storage.polls.secret_keys import KEYS
+from storage.polls.secret_keys import KEY_FILE_SUFFIX
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, seated
+from tests.support.scenarios.poll_group import CIVIL, create_group_with
 
 pytestmark = pytest.mark.threads
 
 
-def crash(url: str) -> None:
+def simulate_crash(url: str) -> None:
     """Reproduce the effects of a crash without stopping the server, which other tests share."""
     with psycopg.connect(url.replace("+psycopg", ""), autocommit=True) as connection:
         others = "datname = current_database() AND pid <> pg_backend_pid()"
@@ -21,44 +21,44 @@ def crash(url: str) -> None:
         connection.execute("TRUNCATE poll_secret")
 
 
-async def asked(world: World) -> list[Actor]:
-    await world.stage.open()
-    people = await seated(world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), CIVIL))
-    assert (await people[0].says('/poll "Where?" Nairobi, Geneva secret:yes closes:"in 3 days"')).ok
+async def set_up_secret_poll(world: World) -> list[Actor]:
+    await world.simulation.open()
+    people = await create_group_with(world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), CIVIL))
+    assert (await people[0].send('/poll "Where?" Nairobi, Geneva secret:yes closes:"in 3 days"')).ok
     for actor in people[:4]:
-        assert (await actor.says("/vote P-1 Geneva")).ok
+        assert (await actor.send("/vote P-1 Geneva")).ok
     return people
 
 
-async def test_secrets_are_put_back_and_no_vote_is_lost(postgres_url: str) -> None:
+async def test_secrets_are_restored_and_no_vote_is_lost(postgres_url: str) -> None:
     world = World(postgres_url)
-    *_, eve = await asked(world)
-    file = Database(postgres_url).beside(KEYS)
+    *_, eve = await set_up_secret_poll(world)
+    file = Database(postgres_url).get_sidecar_path(KEY_FILE_SUFFIX)
     assert file.stat().st_mode & 0o777 == 0o600
-    crash(postgres_url)
-    assert (await eve.says("/vote P-1 Geneva")).ok
-    assert (await world.passes(days=3)).outcome().startswith("Geneva. 5 votes.")
+    simulate_crash(postgres_url)
+    assert (await eve.send("/vote P-1 Geneva")).ok
+    assert (await world.advance(days=3)).get_poll_outcome().startswith("Geneva. 5 votes.")
     assert file.read_text().strip() == "{}"
-    await world.stage.close()
+    await world.simulation.close()
 
 
-async def test_where_they_are_lost_everywhere_people_vote_again(postgres_url: str) -> None:
+async def test_members_are_asked_to_vote_again_if_the_key_file_is_lost_too(postgres_url: str) -> None:
     world = World(postgres_url)
-    await asked(world)
-    Database(postgres_url).beside(KEYS).unlink()
-    crash(postgres_url)
+    await set_up_secret_poll(world)
+    Database(postgres_url).get_sidecar_path(KEY_FILE_SUFFIX).unlink()
+    simulate_crash(postgres_url)
     await world.app.jobs.recover_leases(world.now)
-    assert "Votes were lost on Tue 1 Dec. Please vote again." in (await world.passes(minutes=1)).post()
-    await world.stage.close()
+    assert "Votes were lost on Tue 1 Dec. Please vote again." in (await world.advance(minutes=1)).get_post()
+    await world.simulation.close()
 
 
 async def test_another_machine_deletes_its_copy_of_the_key_when_it_recovers_leases(postgres_url: str) -> None:
     world = World(postgres_url)
-    await asked(world)
-    file = Database(postgres_url).beside(KEYS)
+    await set_up_secret_poll(world)
+    file = Database(postgres_url).get_sidecar_path(KEY_FILE_SUFFIX)
     on_other_machine = file.read_text()
-    await world.passes(days=3)
+    await world.advance(days=3)
     file.write_text(on_other_machine)
     await world.app.jobs.recover_leases(world.now)
     assert file.read_text().strip() == "{}"
-    await world.stage.close()
+    await world.simulation.close()

@@ -10,7 +10,7 @@ from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import four
+from tests.support.scenarios.poll_group import create_group_of_four
 
 PROPOSER = 1
 """Ana's person id."""
@@ -23,24 +23,24 @@ def get_poll(session: UnitOfWork) -> Poll:
 
 
 async def test_an_assignment_is_seen_by_later_reads_but_not_by_earlier_ones(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll "Adopt?" "in 5 days"')
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Adopt?" "in 5 days"')
 
     def rename(session: UnitOfWork) -> list[str]:
-        (before,), _ = polls.open_for(session, PROPOSER)
-        polls.get_row(session, before.id).question = "Reject?"
-        refreshed = polls.get_row(session, before.id).question
-        (after,), _ = polls.open_for(session, PROPOSER)
+        (before,), _ = polls.list_open_for_person(session, PROPOSER)
+        polls.get_poll_row(session, before.id).question = "Reject?"
+        refreshed = polls.get_poll_row(session, before.id).question
+        (after,), _ = polls.list_open_for_person(session, PROPOSER)
         return [before.question, refreshed, after.question]
 
     assert await world.app.store.write(rename) == ["Adopt?", "Reject?", "Reject?"]
-    assert (await world.reads(get_poll)).question == "Reject?"
+    assert (await world.read_db(get_poll)).question == "Reject?"
 
 
 async def test_a_read_model_cannot_be_changed(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll "Adopt?" "in 5 days"')
-    poll = await world.reads(get_poll)
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Adopt?" "in 5 days"')
+    poll = await world.read_db(get_poll)
     with pytest.raises(ValidationError, match="frozen"):
         setattr(poll, "question", "Reject?")  # noqa: B010 (mypy rejects the assignment, too)
 
@@ -48,9 +48,9 @@ async def test_a_read_model_cannot_be_changed(world: World) -> None:
 @pytest.mark.parametrize("parts", ["", 'parts:"Names | Votes"'])
 @pytest.mark.parametrize("line", ['/poll extend P-1 "in 9 days" "It came late"', "/poll cancel P-1"])
 async def test_undo_restores_every_column(world: World, line: str, parts: str) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says(f'/poll "Adopt?" "in 5 days" {parts}')
-    await ben.says("/vote P-1 yes")
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send(f'/poll "Adopt?" "in 5 days" {parts}')
+    await ben.send("/vote P-1 yes")
 
     def dump(session: UnitOfWork) -> list[dict[str, object]]:
         poll = get_poll(session)
@@ -59,21 +59,21 @@ async def test_undo_restores_every_column(world: World, line: str, parts: str) -
             for each in (poll, *polls.list_items(session, poll.id))
         ]
 
-    before = await world.reads(dump)
-    assert (await ana.says(line)).ok
-    assert await world.reads(dump) != before
-    assert (await ana.presses("Undo")).ok
-    assert await world.reads(dump) == before
+    before = await world.read_db(dump)
+    assert (await ana.send(line)).ok
+    assert await world.read_db(dump) != before
+    assert (await ana.click("Undo")).ok
+    assert await world.read_db(dump) == before
 
 
 async def test_polls_are_listed_by_state_and_by_words(world: World) -> None:
-    ana, *_ = await four(world)
+    ana, *_ = await create_group_of_four(world)
     for question in ("Adopt the new travel policy?", "Adopt the budget?"):
-        await ana.says(f'/poll "{question}" "in 5 days"')
-    await ana.says("/poll cancel P-2")
+        await ana.send(f'/poll "{question}" "in 5 days"')
+    await ana.send("/poll cancel P-2")
 
     async def list_numbers(state: PollStatus | None, search: str = "") -> list[int]:
-        found = await world.reads(
+        found = await world.read_db(
             lambda session: polls.list_polls(session, 1, state, None, 10, search=search)
         )
         return [poll.number for poll in found]

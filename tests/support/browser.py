@@ -27,11 +27,11 @@ from playwright.async_api import Page, expect
 
 from bot.frozen import frozen
 
-REQUIRED = "CONVENOR_REQUIRE_CHROMIUM"
-_PATIENCE = 60
+REQUIRE_CHROMIUM = "CONVENOR_REQUIRE_CHROMIUM"
+_TIMEOUT_SECONDS = 60
 """How long to wait for Chromium to start, and for each expectation."""
-expect.set_options(timeout=1000 * _PATIENCE)
-_UNUSED = (
+expect.set_options(timeout=1000 * _TIMEOUT_SECONDS)
+_DISABLED_FEATURES = (
     "WebUIOmniboxPopup",
     "WebUIOmniboxAimPopup",
     "WebUIOmniboxFullPopup",
@@ -61,11 +61,11 @@ _OPTIONS = (
     "--disable-breakpad",
     "--disable-software-rasterizer",
     "--js-flags=--max-opt=1",  # No script runs long enough to benefit from optimisation.
-    f"--disable-features={','.join(_UNUSED)}",
+    f"--disable-features={','.join(_DISABLED_FEATURES)}",
 )
-_AXE = f"window.loadAxe = () => {{ {AXE_SCRIPT} }}"
+_AXE_INIT_SCRIPT = f"window.loadAxe = () => {{ {AXE_SCRIPT} }}"
 """Installed once for each browser context, so that axe-core is not sent and compiled for every page load."""
-_FAULTS = """
+_LIST_VIOLATIONS_SCRIPT = """
 loadAxe(), axe.run({resultTypes: ["violations"]}).then(found =>
     found.violations.flatMap(rule => rule.nodes.map(node => `${rule.id}: ${node.html.slice(0, 200)}`)))
 """
@@ -76,18 +76,18 @@ class Browser:
     """A Chromium connection with a pool of reusable pages."""
 
     chromium: Chromium
-    _free: dict[bool, list[Page]] = field(default_factory=lambda: {True: [], False: []})
+    _idle_pages: dict[bool, list[Page]] = field(default_factory=lambda: {True: [], False: []})
     """Pages that have been reset, by whether JavaScript is enabled. A new page would need a new process."""
 
     @asynccontextmanager
-    async def page(
+    async def open_page(
         self, *, width: int = 1280, dark: bool = False, scripts: bool = True
     ) -> AsyncIterator[Page]:
         """Provide a blank page with its own cookies.
 
         With `scripts=False`, JavaScript is disabled, so `list_accessibility_violations` cannot be used.
         """
-        idle_pages = self._free[scripts]
+        idle_pages = self._idle_pages[scripts]
         page = idle_pages.pop() if idle_pages else await self._new_page(scripts=scripts)
         await page.set_viewport_size({"width": width, "height": 900})
         await page.emulate_media(color_scheme="dark" if dark else "light", media="null")
@@ -96,18 +96,18 @@ class Browser:
         except BaseException:
             await page.context.close()
             raise
-        await _empty(page)
+        await _reset_page(page)
         idle_pages.append(page)
 
     async def _new_page(self, *, scripts: bool) -> Page:
         context = await self.chromium.new_context(java_script_enabled=scripts)
-        context.set_default_timeout(1000 * _PATIENCE)
+        context.set_default_timeout(1000 * _TIMEOUT_SECONDS)
         if scripts:
-            await context.add_init_script(_AXE)
+            await context.add_init_script(_AXE_INIT_SCRIPT)
         return await context.new_page()
 
 
-async def _empty(page: Page) -> None:
+async def _reset_page(page: Page) -> None:
     """Clear the page's content, headers, cookies, history and cache."""
     await page.goto("about:blank")
     await page.set_extra_http_headers({})
@@ -118,12 +118,12 @@ async def _empty(page: Page) -> None:
     await devtools.detach()
 
 
-async def faults(page: Page) -> list[str]:
+async def list_accessibility_violations(page: Page) -> list[str]:
     """List the accessibility violations that axe-core finds on a page."""
-    return list(await page.evaluate(_FAULTS))
+    return list(await page.evaluate(_LIST_VIOLATIONS_SCRIPT))
 
 
-async def overflow(page: Page) -> int:
+async def measure_overflow(page: Page) -> int:
     """Return how many pixels wider than the viewport the page is."""
     return int(
         await page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth")
@@ -131,7 +131,7 @@ async def overflow(page: Page) -> int:
 
 
 @contextmanager
-def running(folder: Path) -> Iterator[str]:
+def run_chromium(folder: Path) -> Iterator[str]:
     """Run Chromium in the background and yield its DevTools URL.
 
     If Chromium is not installed, the test is skipped, or fails if `CONVENOR_REQUIRE_CHROMIUM=1`.
@@ -139,8 +139,10 @@ def running(folder: Path) -> Iterator[str]:
     # The headless shell has no menus or toolbars, which halves the work.
     program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
     if program is None:
-        if os.environ.get(REQUIRED) == "1":
-            pytest.fail(f"There is no chromium on the PATH, and {REQUIRED}=1 asks for it.", pytrace=False)
+        if os.environ.get(REQUIRE_CHROMIUM) == "1":
+            pytest.fail(
+                f"There is no chromium on the PATH, and {REQUIRE_CHROMIUM}=1 asks for it.", pytrace=False
+            )
         pytest.skip("Pages are tested in chromium, and there is none on the PATH. Install it to run this.")
     # Chromium refuses to run as root with its sandbox enabled.
     root_options = ("--no-sandbox",) if os.geteuid() == 0 else ()
@@ -152,7 +154,7 @@ def running(folder: Path) -> Iterator[str]:
         process_group=0,
     )
     try:
-        port_file, deadline = folder / "DevToolsActivePort", time.monotonic() + _PATIENCE
+        port_file, deadline = folder / "DevToolsActivePort", time.monotonic() + _TIMEOUT_SECONDS
         while not (port_file.exists() and port_file.read_text().strip()):
             assert process.poll() is None, "chromium ended at once"
             assert time.monotonic() < deadline, "chromium does not start"

@@ -18,9 +18,9 @@ async def browser(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Bro
     """Provide the session's browser."""
     from playwright.async_api import async_playwright
 
-    from tests.support.browser import Browser, running
+    from tests.support.browser import Browser, run_chromium
 
-    with running(tmp_path_factory.mktemp("chromium")) as devtools_url:
+    with run_chromium(tmp_path_factory.mktemp("chromium")) as devtools_url:
         async with async_playwright() as driver:
             yield Browser(await driver.chromium.connect_over_cdp(devtools_url))
 

@@ -19,7 +19,7 @@ from adapters.discord import rendering as discord_rendering
 from adapters.discord import result_bars
 from adapters.slack import pagination as slack_pages
 from bot.models.interactions import MessageContent
-from tests.adapters.discord.limit_checks import components_of
+from tests.adapters.discord.limit_checks import serialize_components
 
 Json = dict[str, Any]
 WIDTH: Final = 375
@@ -55,10 +55,10 @@ img {display: block; width: 100%}
 .discord .blocks {padding: 12px; border: 1px solid #3f4147; border-radius: 8px; background: #2b2d31}
 .discord .row span {color: #fff; background: var(--button)}
 </style>"""
-_SERIES: Final = ("#1264a3", "#e8912d", "#868686")
+_SERIES_COLORS: Final = ("#1264a3", "#e8912d", "#868686")
 
 
-def channel(platform: str, messages: Iterable[tuple[datetime, MessageContent]], now: datetime) -> str:
+def render_channel(platform: str, messages: Iterable[tuple[datetime, MessageContent]], now: datetime) -> str:
     """Render a channel as HTML, to be shown with `STYLE` in a viewport `WIDTH` pixels wide.
 
     Args:
@@ -74,12 +74,16 @@ def channel(platform: str, messages: Iterable[tuple[datetime, MessageContent]], 
         author = (
             f'<header><b>Convenor</b><span class="app">APP</span><small>{posted_at:%H:%M}</small></header>'
         )
-        body = _on_slack(content, now) if platform == "slack" else _on_discord(content, now)
+        body = (
+            _render_slack_message(content, now)
+            if platform == "slack"
+            else _render_discord_message(content, now)
+        )
         html.append(f'<div class="message"><b class="avatar">C</b><div>{author}{body}</div></div>')
     return f'<div class="channel {platform}">{"".join(html)}</div>'
 
 
-def _row(controls: Iterable[tuple[str, bool]]) -> str:
+def _render_controls(controls: Iterable[tuple[str, bool]]) -> str:
     """Render a row of controls, each given as its label and whether it is a menu."""
     html = (
         f'<span class="{"menu" * is_menu}">{escape(label)}{" ▾" * is_menu}</span>'
@@ -88,31 +92,31 @@ def _row(controls: Iterable[tuple[str, bool]]) -> str:
     return f'<div class="row">{"".join(html)}</div>'
 
 
-def _on_slack(view: MessageContent, now: datetime) -> str:
-    (page,) = slack_pages.posted(view, 1)
-    reply = '<small class="thread">replied to a thread</small>' if view.answers else ""
-    return f'{reply}<div class="blocks">{"".join(_block(block, now) for block in page.blocks)}</div>'
+def _render_slack_message(content: MessageContent, now: datetime) -> str:
+    (page,) = slack_pages.render_post_pages(content, 1)
+    reply = '<small class="thread">replied to a thread</small>' if content.reply_to else ""
+    return f'{reply}<div class="blocks">{"".join(_render_slack_block(block, now) for block in page.blocks)}</div>'
 
 
-def _block(block: Json, now: datetime) -> str:
+def _render_slack_block(block: Json, now: datetime) -> str:
     match block["type"]:
         case "header":
             return f"<h3>{escape(block['text']['text'])}</h3>"
         case "section":
-            return f"<p>{_mrkdwn(block['text']['text'], now)}</p>"
+            return f"<p>{_render_mrkdwn(block['text']['text'], now)}</p>"
         case "context":
-            return f"<small>{_mrkdwn(block['elements'][0]['text'], now)}</small>"
+            return f"<small>{_render_mrkdwn(block['elements'][0]['text'], now)}</small>"
         case "actions":
-            return _row(
+            return _render_controls(
                 ((element.get("text") or element["placeholder"])["text"], "options" in element)
                 for element in block["elements"]
             )
         case _:
-            return f"<b>{escape(block['title'])}</b>{_chart(block['chart'])}"
+            return f"<b>{escape(block['title'])}</b>{_render_chart(block['chart'])}"
 
 
-def _chart(chart: Json) -> str:
-    series = list(zip(chart["series"], _SERIES, strict=False))
+def _render_chart(chart: Json) -> str:
+    series = list(zip(chart["series"], _SERIES_COLORS, strict=False))
     max_value = max(point["value"] for line, _ in series for point in line["data"])
 
     def render_bars(index: int) -> str:
@@ -131,7 +135,7 @@ def _chart(chart: Json) -> str:
     return f'<div class="chart">{"".join(columns)}</div><small>{legend}</small>'
 
 
-def _mrkdwn(text: str, now: datetime) -> str:
+def _render_mrkdwn(text: str, now: datetime) -> str:
     """Convert Slack mrkdwn, which is already HTML-escaped, to HTML."""
 
     def format_date(match: re.Match[str]) -> str:
@@ -146,31 +150,33 @@ def _mrkdwn(text: str, now: datetime) -> str:
     return re.sub(r"\*([^*\n]+)\*", r"<b>\1</b>", text).replace("\n", "<br>")
 
 
-def _on_discord(view: MessageContent, now: datetime) -> str:
-    (container,) = components_of(discord_rendering.posted(view, 1).view())
+def _render_discord_message(content: MessageContent, now: datetime) -> str:
+    (container,) = serialize_components(discord_rendering.render_card(content, 1).make_view())
     color = container.get("accent_color")
     border = f"border-left: 4px solid #{color:06x}" if color else ""
-    body = "".join(_component(component, now) for component in container["components"])
+    body = "".join(_render_discord_component(component, now) for component in container["components"])
     return f'<div class="blocks" style="{border}">{body}</div>'
 
 
-def _component(component: Json, now: datetime) -> str:
+def _render_discord_component(component: Json, now: datetime) -> str:
     match ComponentType(component["type"]):
         case ComponentType.text_display:
-            return f"<div>{''.join(_markdown(line, now) for line in component['content'].splitlines())}</div>"
+            return f"<div>{''.join(_render_markdown(line, now) for line in component['content'].splitlines())}</div>"
         case ComponentType.action_row:
-            return _row(
+            return _render_controls(
                 (control.get("label") or control["placeholder"], "options" in control)
                 for control in component["components"]
             )
         case ComponentType.media_gallery:
-            picture = result_bars.drawn(component["items"][0]["media"]["url"].removeprefix("attachment://"))
+            picture = result_bars.render_bar_png(
+                component["items"][0]["media"]["url"].removeprefix("attachment://")
+            )
             return f'<img src="data:image/png;base64,{b64encode(picture).decode()}">'
         case _:
             return "<div></div>"  # A separator only adds a gap.
 
 
-def _markdown(line: str, now: datetime) -> str:
+def _render_markdown(line: str, now: datetime) -> str:
     def format_date(match: re.Match[str]) -> str:
         when = datetime.fromtimestamp(int(match[1]), UTC)
         if match[2] != "R":

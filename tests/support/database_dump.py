@@ -24,26 +24,26 @@ class Cell:
 
 
 @cache
-def _all_of(table: sa.Table) -> Any:
+def _make_select(table: sa.Table) -> Any:
     return sa.select(table)
 
 
-def dump(tx: UnitOfWork) -> list[Cell]:
+def dump_cells(tx: UnitOfWork) -> list[Cell]:
     """Return every cell of every table."""
     cells: list[Cell] = []
     for table in metadata.tables.values():
         names = [column.name for column in table.columns]
-        for values in list(tx.exec(_all_of(table))):
+        for values in list(tx.exec(_make_select(table))):
             row = dict(zip(names, values, strict=True))
             cells += [Cell(table.name, name, row, value) for name, value in row.items()]
     return cells
 
 
-def holding(cells: list[Cell], wanted: str) -> set[tuple[str, str]]:
+def list_columns_containing(cells: list[Cell], text: str) -> set[tuple[str, str]]:
     """Return the (table, column) pairs in which a lower-case text occurs, ignoring the cells' case."""
-    return {(cell.table, cell.column) for cell in cells if wanted in str(cell.value).casefold()}
+    return {(cell.table, cell.column) for cell in cells if text in str(cell.value).casefold()}
 
 
-async def tables(world: World) -> list[Cell]:
+async def dump_database(world: World) -> list[Cell]:
     """Return every cell of a world's database."""
-    return await world.reads(dump)
+    return await world.read_db(dump_cells)

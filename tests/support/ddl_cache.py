@@ -13,14 +13,14 @@ from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.schema import CreateIndex, CreateTable
 from sqlalchemy.sql.compiler import DDLCompiler
 
-_KEPT: WeakKeyDictionary[Table | Index, dict[tuple[str, ...], str]] = WeakKeyDictionary()
+_CACHE: WeakKeyDictionary[Table | Index, dict[tuple[str, ...], str]] = WeakKeyDictionary()
 """Compiled statements, keyed by column names as well, because a test may add a column."""
 
 
 @compiles(CreateTable, "sqlite")
 @compiles(CreateIndex, "sqlite")
-def _compiled_once(create: CreateTable | CreateIndex, compiler: DDLCompiler, **options: Any) -> str:
-    cached, columns = _KEPT.setdefault(create.element, {}), tuple(create.element.columns.keys())
+def _compile_cached(create: CreateTable | CreateIndex, compiler: DDLCompiler, **options: Any) -> str:
+    cached, columns = _CACHE.setdefault(create.element, {}), tuple(create.element.columns.keys())
     if columns not in cached:
         cached[columns] = getattr(compiler, f"visit_{create.__visit_name__}")(create, **options)
     return cached[columns]

@@ -14,10 +14,10 @@ from functools import cache
 from pathlib import Path
 from typing import assert_never
 
-from adapters.discord.modals import modal
-from adapters.discord.rendering import posted
-from adapters.slack.modals import Origin, form_view
-from adapters.slack.rendering import render
+from adapters.discord.modals import render_modal
+from adapters.discord.rendering import render_card
+from adapters.slack.modals import ModalOrigin, render_form_modal
+from adapters.slack.rendering import render_message
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import (
     Block,
@@ -25,11 +25,11 @@ from bot.blocks import (
     Button,
     ButtonRow,
     ButtonStyle,
+    ChatBlock,
     Divider,
     FieldList,
     Footnote,
     Heading,
-    InChat,
     Paragraph,
     Quote,
     Select,
@@ -38,62 +38,63 @@ from bot.blocks import (
     to_chat_blocks,
 )
 from bot.frozen import frozen
-from bot.i18n import LazyText, ShortDate, verbatim
+from bot.i18n import LazyText, ShortDate, verbatim_text
 from bot.i18n.catalog import get_native_name, list_languages
 from bot.models.interactions import FieldType, Form, FormField, MessageContent, Reply, UserLocale
-from bot.rendering.formatter import PlainMarkup, format_short_date, format_text, spelt
-from bot.rendering.plain_text import quoted, rows
-from tests.adapters.discord.limit_checks import components_of
+from bot.rendering.formatter import PlainMarkup, format_full_datetime, format_short_date, format_text
+from bot.rendering.plain_text import format_quote, render_rows
+from tests.adapters.discord.limit_checks import serialize_components
 from tests.support.harness import START
 
-BOOK = Path(__file__).with_name("expected_views.md")
+EXPECTED_VIEWS_PATH = Path(__file__).with_name("expected_views.md")
 
-THEIRS = frozenset(
+USER_TEXT_PLACEHOLDERS = frozenset(
     ("question", "proposal", "background", "reason", "cure", "reply", "text", "text2", "text3", "group")
 )
-THEIRS |= frozenset(("a1", "a2", "a3", "why", "cancelled"))
+USER_TEXT_PLACEHOLDERS |= frozenset(("a1", "a2", "a3", "why", "cancelled"))
 """Placeholders for what people wrote: it does not count for the budget of words."""
 _PLACEHOLDER = re.compile(r"\{(\w+)(?::\w+)?\}")
 _WORD = re.compile(r"[^\W_][\w’'-]*")
-_FEW = 3
+_EXTRA_WORDS = 3
 """Words that a translation may have beyond 1.4 times the English count, so that short texts are not too tight."""
 _DATE = re.compile(r"<!date\^[^>]*>|<t:\d+(?::\w)?>")
 
 
 @frozen
-class Surface:
+class ExpectedView:
     """One reference view from `expected_views.md`."""
 
     lines: tuple[str, ...]
-    words: int
+    max_words: int
     """The word limit, excluding text that users wrote."""
 
 
 @cache
-def surfaces() -> dict[str, Surface]:
+def load_expected_views() -> dict[str, ExpectedView]:
     """Parse `expected_views.md` and return its views by name."""
-    views: dict[str, Surface] = {}
-    text = BOOK.read_text(encoding="utf-8")
+    views: dict[str, ExpectedView] = {}
+    text = EXPECTED_VIEWS_PATH.read_text(encoding="utf-8")
     for name, options, body in re.findall(r"^```surface (\S+)(.*)\n((?:.*\n)*?)```$", text, re.MULTILINE):
         limit = re.search(r"words=(\d+)", options)
         lines = tuple(line for line in body.splitlines() if line)
-        views[name] = Surface(lines, int(limit[1]) if limit else 10_000)
+        views[name] = ExpectedView(lines, int(limit[1]) if limit else 10_000)
     return views
 
 
-def menu_of_languages() -> str:
+def format_language_menu() -> str:
     """Format the options of a menu of all supported languages. The reference views list only two."""
     return "=" + "; ".join(
-        format_text(verbatim(get_native_name(code)), UserLocale(), PlainMarkup()) for code in list_languages()
+        format_text(verbatim_text(get_native_name(code)), UserLocale(), PlainMarkup())
+        for code in list_languages()
     )
 
 
-def as_in_book(
-    surface: str,
-    shown: Sequence[Block] | Reply | MessageContent | Form,
+def assert_matches_view(
+    name: str,
+    content: Sequence[Block] | Reply | MessageContent | Form,
     /,
     *,
-    change: Mapping[str, str] = {},
+    replacements: Mapping[str, str] = {},
     **values: object,
 ) -> None:
     """Assert that content matches a reference view and respects its word limit on Slack and Discord.
@@ -104,42 +105,42 @@ def as_in_book(
         replacements: Text to replace in the reference view, such as `{"7 yes": "2 yes"}`.
         **values: Values for the view's placeholders.
     """
-    view = surfaces()[surface]
-    expected = [_filled(line, values) for line in view.lines]
-    for old, new in change.items():
-        assert any(old in line for line in expected), f"{old!r} is not in {surface}"
+    view = load_expected_views()[name]
+    expected = [_fill_placeholders(line, values) for line in view.lines]
+    for old, new in replacements.items():
+        assert any(old in line for line in expected), f"{old!r} is not in {name}"
         expected = [changed for line in expected if (changed := line.replace(old, new))]
-    assert written(shown) == expected
-    user_texts = [str(value) for key, value in values.items() if key in THEIRS]
-    for platform, texts in payloads(shown).items():
-        assert words(texts, user_texts) <= view.words, f"too many words on {platform}"
-    _is_short_in_each_language(shown)
+    assert render_notation(content) == expected
+    user_texts = [str(value) for key, value in values.items() if key in USER_TEXT_PLACEHOLDERS]
+    for platform, texts in list_payload_texts(content).items():
+        assert count_words(texts, user_texts) <= view.max_words, f"too many words on {platform}"
+    _assert_translations_are_short(content)
 
 
-def _is_short_in_each_language(shown: Sequence[Block] | Reply | MessageContent | Form) -> None:
+def _assert_translations_are_short(content: Sequence[Block] | Reply | MessageContent | Form) -> None:
     """Assert that no translation has more than about 1.4 times as many words as the English text.
 
     Chinese has no spaces between words, so it is limited to the number of characters in English.
     """
-    english = " ".join(written(shown))
+    english = " ".join(render_notation(content))
     for language in list_languages()[1:]:
-        translated = " ".join(written(_in_language(shown, language)))
+        translated = " ".join(render_notation(_with_language(content, language)))
         if language == "zh":
             assert len(translated) <= len(english), translated
         else:
-            max_words = 1.4 * len(_WORD.findall(english)) + _FEW
+            max_words = 1.4 * len(_WORD.findall(english)) + _EXTRA_WORDS
             assert len(_WORD.findall(translated)) <= max_words, f"too many words in {language}: {translated}"
 
 
-def _in_language(
-    shown: Sequence[Block] | Reply | MessageContent | Form, language: str
+def _with_language(
+    content: Sequence[Block] | Reply | MessageContent | Form, language: str
 ) -> Sequence[Block] | Reply | MessageContent | Form:
-    if isinstance(shown, Reply | MessageContent | Form):
-        return replace(shown, reader=replace(shown.reader, language=language))
-    return Reply(tuple(shown), reader=UserLocale(language, now=START))
+    if isinstance(content, Reply | MessageContent | Form):
+        return replace(content, locale=replace(content.locale, language=language))
+    return Reply(tuple(content), locale=UserLocale(language, now=START))
 
 
-def _filled(line: str, values: dict[str, object]) -> str:
+def _fill_placeholders(line: str, values: dict[str, object]) -> str:
     return _PLACEHOLDER.sub(lambda match: str(values[match[1]]), line)
 
 
@@ -147,49 +148,51 @@ def _filled(line: str, values: dict[str, object]) -> str:
 
 
 @frozen
-class _Marks(PlainMarkup):
+class _NotationMarkup(PlainMarkup):
     """Markup with bold text between asterisks and code between backticks."""
 
-    def bold(self, written: str) -> str:
-        return f"**{written}**"
+    def render_bold(self, rendered: str) -> str:
+        return f"**{rendered}**"
 
-    def code(self, text: str, reader: UserLocale) -> str:
+    def render_code(self, text: str, locale: UserLocale) -> str:
         return f"`{text}`"
 
-    def mention(self, account: AccountRef) -> str:
+    def render_mention(self, account: AccountRef) -> str:
         return f"@{account.user.capitalize()}"
 
-    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
+    def render_channel(self, channel: ChannelRef, locale: UserLocale) -> str:
         return f"#{channel.channel}"
 
-    def moment(self, at: datetime, reader: UserLocale) -> str:
-        return spelt(at, reader)
+    def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
+        return format_full_datetime(instant, locale)
 
-    def date(self, date: ShortDate, reader: UserLocale) -> str:
-        return format_short_date(date, reader)
-
-
-_MARKS = _Marks()
+    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+        return format_short_date(date, locale)
 
 
-def written(shown: Sequence[Block] | Reply | MessageContent | Form) -> list[str]:
+_MARKUP = _NotationMarkup()
+
+
+def render_notation(content: Sequence[Block] | Reply | MessageContent | Form) -> list[str]:
     """Render content in the notation of `expected_views.md`, as a list of non-empty lines."""
-    if isinstance(shown, Form):
-        return [line for line in _form(shown) if line]
-    blocks, locale = _parts(shown)
-    lines = "\n".join(_block(block, locale) for block in to_chat_blocks(blocks))
+    if isinstance(content, Form):
+        return [line for line in _render_form(content) if line]
+    blocks, locale = _get_blocks_and_locale(content)
+    lines = "\n".join(_render_block(block, locale) for block in to_chat_blocks(blocks))
     return [line for line in lines.splitlines() if line]
 
 
-def _parts(shown: Sequence[Block] | Reply | MessageContent) -> tuple[Sequence[Block], UserLocale]:
-    if isinstance(shown, Reply | MessageContent):
-        return shown.blocks, shown.reader
-    return shown, UserLocale(now=START)
+def _get_blocks_and_locale(
+    content: Sequence[Block] | Reply | MessageContent,
+) -> tuple[Sequence[Block], UserLocale]:
+    if isinstance(content, Reply | MessageContent):
+        return content.blocks, content.locale
+    return content, UserLocale(now=START)
 
 
-def _block(block: InChat, reader: UserLocale) -> str:
+def _render_block(block: ChatBlock, locale: UserLocale) -> str:
     def render_text(text: LazyText) -> str:
-        return format_text(text, reader, _MARKS)
+        return format_text(text, locale, _MARKUP)
 
     match block:
         case Heading():
@@ -197,19 +200,21 @@ def _block(block: InChat, reader: UserLocale) -> str:
         case Paragraph():
             return render_text(block.text)
         case Footnote():
-            return f"-# {' '.join(filter(None, (render_text(block.text), block.id)))}"
+            return f"-# {' '.join(filter(None, (render_text(block.text), block.short_id)))}"
         case StatusLine():
-            return render_text(block.marked)
+            return render_text(block.line_with_symbol)
         case FieldList() | Breakdown() | Table():
-            return "\n".join(rows(block, render_text))
-        case Quote(copied=True):
+            return "\n".join(render_rows(block, render_text))
+        case Quote(is_copyable=True):
             return render_text(block.text)
         case Quote():
-            return f"> {render_text(quoted(block))}"
+            return f"> {render_text(format_quote(block))}"
         case Divider():
             return "---"
         case ButtonRow():
-            return " ".join(f"[{_sign(button)}{render_text(button.label)}]" for button in block.buttons)
+            return " ".join(
+                f"[{_get_style_prefix(button)}{render_text(button.label)}]" for button in block.buttons
+            )
         case Select():
             options = "; ".join(render_text(option.label) for option in block.options)
             return f"[[{render_text(block.label)}|{options}]]"
@@ -217,34 +222,34 @@ def _block(block: InChat, reader: UserLocale) -> str:
             assert_never(block)
 
 
-def _sign(button: Button) -> str:
+def _get_style_prefix(button: Button) -> str:
     return {ButtonStyle.PLAIN: "", ButtonStyle.PRIMARY: "+", ButtonStyle.DANGER: "!"}[button.style]
 
 
-_INPUTS = {FieldType.SEVERAL: "menu+"}
+_FIELD_TYPE_NAMES = {FieldType.MULTI_SELECT: "menu+"}
 
 
-def _form(form: Form) -> Iterator[str]:
+def _render_form(form: Form) -> Iterator[str]:
     def render_text(text: LazyText) -> str:
-        return format_text(text, form.reader, _MARKS)
+        return format_text(text, form.locale, _MARKUP)
 
     yield " | ".join(
-        ("= " + render_text(form.title), *((render_text(form.question),) if form.question else ()))
+        ("= " + render_text(form.title), *((render_text(form.subtitle),) if form.subtitle else ()))
     )
     for field in form.fields:
-        yield f"{render_text(field.label)}{'*' if field.required else ''}: <{_input(field, render_text)}>"
+        yield f"{render_text(field.label)}{'*' if field.required else ''}: <{_render_field(field, render_text)}>"
         if field.hint is not None:
             yield f"? {render_text(field.hint)}"
-    yield f"> {render_text(form.submit)}"
+    yield f"> {render_text(form.submit_label)}"
 
 
-def _input(field: FormField, line: Callable[[LazyText], str]) -> str:
-    name = _INPUTS.get(field.input, field.input.value)
+def _render_field(field: FormField, render_text: Callable[[LazyText], str]) -> str:
+    name = _FIELD_TYPE_NAMES.get(field.field_type, field.field_type.value)
     if not field.choices:
         return name
-    is_single_choice = field.input in (FieldType.MENU, FieldType.RADIO)
+    is_single_choice = field.field_type in (FieldType.SELECT, FieldType.RADIO)
     choices = (
-        ("=" if is_single_choice and choice.value == field.value else "") + line(choice.label)
+        ("=" if is_single_choice and choice.value == field.value else "") + render_text(choice.label)
         for choice in field.choices
     )
     return f"{name}: {'; '.join(choices)}"
@@ -253,41 +258,48 @@ def _input(field: FormField, line: Callable[[LazyText], str]) -> str:
 # Platform payloads
 
 
-def payloads(shown: Sequence[Block] | Reply | MessageContent | Form) -> dict[str, list[str]]:
+def list_payload_texts(content: Sequence[Block] | Reply | MessageContent | Form) -> dict[str, list[str]]:
     """Return the visible strings in the Slack and Discord payloads of content, by platform."""
-    if isinstance(shown, Form):
+    if isinstance(content, Form):
         return {
-            "slack": _texts(form_view(shown, Origin("slack:T1/C1"))),
-            "discord": _texts(modal(shown).to_dict()),
+            "slack": _list_visible_texts(render_form_modal(content, ModalOrigin("slack:T1/C1"))),
+            "discord": _list_visible_texts(render_modal(content).to_dict()),
         }
-    blocks, locale = _parts(shown)
+    blocks, locale = _get_blocks_and_locale(content)
     message = MessageContent(tuple(blocks), locale, "n")
     return {
-        "slack": _texts(render(blocks, locale).blocks),
-        "discord": _texts(components_of(posted(message, 1).view())),
+        "slack": _list_visible_texts(render_message(blocks, locale).blocks),
+        "discord": _list_visible_texts(serialize_components(render_card(message, 1).make_view())),
     }
 
 
-_READ = ("text", "content", "label", "placeholder", "description", "title")
-_UNCOUNTED = ("options", "close", "items", "series")
+_VISIBLE_KEYS = ("text", "content", "label", "placeholder", "description", "title")
+_IGNORED_KEYS = ("options", "close", "items", "series")
 """Keys of closed menus, the cancel button, image descriptions and chart data. Chart categories count once."""
 
 
-def _texts(part: object) -> list[str]:
+def _list_visible_texts(part: object) -> list[str]:
     """List the visible strings in part of a payload, except those under ignored keys."""
     if isinstance(part, dict):
         if "categories" in part:
             return list(part["categories"])
-        visible = [value for key, value in part.items() if key in _READ and isinstance(value, str)]
+        visible = [value for key, value in part.items() if key in _VISIBLE_KEYS and isinstance(value, str)]
         return visible + [
-            text for key, value in part.items() if key not in _UNCOUNTED for text in _texts(value)
+            text
+            for key, value in part.items()
+            if key not in _IGNORED_KEYS
+            for text in _list_visible_texts(value)
         ]
-    return [text for item in part for text in _texts(item)] if isinstance(part, list | tuple) else []
+    return (
+        [text for item in part for text in _list_visible_texts(item)]
+        if isinstance(part, list | tuple)
+        else []
+    )
 
 
-def words(texts: Sequence[str], theirs: Sequence[str] = ()) -> int:
+def count_words(texts: Sequence[str], user_texts: Sequence[str] = ()) -> int:
     """Count the words in texts, excluding those that users wrote."""
     text = _DATE.sub("8 Dec 12h", " ".join(texts).replace("\\", ""))
-    for user_text in sorted(theirs, key=len, reverse=True):
+    for user_text in sorted(user_texts, key=len, reverse=True):
         text = text.replace(user_text, " ")
     return len(_WORD.findall(text))

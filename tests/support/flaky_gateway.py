@@ -12,102 +12,102 @@ from adapters.console.gateway import RecordingGateway
 from bot.addresses import ChannelRef, MessageRef
 from bot.errors import DeliveryOutcome, GatewayError
 from bot.models.interactions import MessageContent
-from bot.ports import Incomplete, SearchUnsupportedError
+from bot.ports import PartialDeliveryError, SearchUnsupportedError
 from bot.rendering.plain_text import render_plain_text
 
 
-def refused(
+def make_rejection_error(
     retry_after: float | None = None, *, permanent: bool = False, alone: bool = False
 ) -> GatewayError:
     """Build the error for a message that the platform rejected, so that nothing was sent."""
-    return GatewayError("no", retry_after=retry_after, permanent=permanent, alone=alone)
+    return GatewayError("no", retry_after=retry_after, permanent=permanent, is_isolated=alone)
 
 
-def away(fate: DeliveryOutcome = DeliveryOutcome.NOT_SENT) -> GatewayError:
+def make_outage_error(outcome: DeliveryOutcome = DeliveryOutcome.NOT_SENT) -> GatewayError:
     """Build the error for a platform that cannot be reached."""
-    return GatewayError("no route", fate=fate, away=True)
+    return GatewayError("no route", outcome=outcome, is_outage=True)
 
 
-class Arrived(Exception):
+class ResponseLostError(Exception):
     """A scripted failure in which the message is posted but the response is lost."""
 
 
-class Vanished(Exception):
+class RequestLostError(Exception):
     """A scripted failure in which the message is not posted, and the sender cannot tell."""
 
 
 @dataclass(slots=True)
-class Faulty(RecordingGateway):
+class FlakyGateway(RecordingGateway):
     """A recording gateway that first raises the failures queued for a channel, one per attempt."""
 
-    faults: dict[str, deque[Exception]] = field(default_factory=dict)
-    down: GatewayError | None = None
+    failures: dict[str, deque[Exception]] = field(default_factory=dict)
+    outage: GatewayError | None = None
     """The error that every post, edit and connectivity check raises while it is set."""
-    asked: int = 0
+    probe_count: int = 0
     """The number of connectivity checks."""
     searchable: bool = True
     incomplete: bool = False
     """Whether a search finds only the first part of a delivered message."""
-    tries: list[str] = field(default_factory=list)
+    attempts: list[str] = field(default_factory=list)
     """The channel of each attempt to post or edit."""
     posted: list[str] = field(default_factory=list)
     """The text of each posted message, in order, including duplicates."""
     edits: list[str] = field(default_factory=list)
-    looked: list[datetime] = field(default_factory=list)
+    search_times: list[datetime] = field(default_factory=list)
     """The time around which each search for a message looked."""
-    meanwhile: Callable[[ChannelRef], Awaitable[None]] | None = None
+    on_attempt: Callable[[ChannelRef], Awaitable[None]] | None = None
     """A hook that is awaited during each attempt, while the message is in flight."""
 
-    def fails(self, *faults: Exception, channel: str = "main") -> None:
+    def queue_failures(self, *failures: Exception, channel: str = "main") -> None:
         """Queue failures for the next attempts in a channel. A `TimeoutError` makes the attempt hang."""
-        self.faults.setdefault(channel, deque()).extend(faults)
+        self.failures.setdefault(channel, deque()).extend(failures)
 
-    async def reach(self, place: str) -> None:
+    async def probe(self, address_prefix: str) -> None:
         """Count the connectivity check, and fail during an outage."""
-        self.asked += 1
-        if self.down is not None:
-            raise self.down
+        self.probe_count += 1
+        if self.outage is not None:
+            raise self.outage
 
-    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
+    async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
         """Post a message, subject to the next queued failure."""
-        failure = await self._try(channel)
-        if isinstance(failure, Vanished):
-            raise GatewayError("connection lost", fate=DeliveryOutcome.UNKNOWN)
-        self.posted.append(render_plain_text(view.blocks, view.reader))
-        message = await RecordingGateway.post(self, channel, view)
-        if isinstance(failure, Arrived):
-            raise GatewayError("connection lost", fate=DeliveryOutcome.UNKNOWN)
+        failure = await self._attempt(channel)
+        if isinstance(failure, RequestLostError):
+            raise GatewayError("connection lost", outcome=DeliveryOutcome.UNKNOWN)
+        self.posted.append(render_plain_text(content.blocks, content.locale))
+        message = await RecordingGateway.post(self, channel, content)
+        if isinstance(failure, ResponseLostError):
+            raise GatewayError("connection lost", outcome=DeliveryOutcome.UNKNOWN)
         return message
 
-    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
+    async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
         """Edit a message, subject to the next queued failure."""
-        failure = await self._try(message.channel)
-        if isinstance(failure, Vanished):
-            raise GatewayError("connection lost", fate=DeliveryOutcome.UNKNOWN)
-        self.edits.append(render_plain_text(view.blocks, view.reader))
-        return await RecordingGateway.edit(self, message, view)
+        failure = await self._attempt(message.channel)
+        if isinstance(failure, RequestLostError):
+            raise GatewayError("connection lost", outcome=DeliveryOutcome.UNKNOWN)
+        self.edits.append(render_plain_text(content.blocks, content.locale))
+        return await RecordingGateway.edit(self, message, content)
 
-    async def find(self, channel: ChannelRef, nonce: str, around: datetime) -> MessageRef | None:
+    async def find(self, channel: ChannelRef, nonce: str, attempted_at: datetime) -> MessageRef | None:
         """Search for a delivered message, as configured by `searchable` and `incomplete`."""
-        self.looked.append(around)
+        self.search_times.append(attempted_at)
         if not self.searchable:
             raise SearchUnsupportedError
-        message = await RecordingGateway.find(self, channel, nonce, around)
+        message = await RecordingGateway.find(self, channel, nonce, attempted_at)
         if message is not None and self.incomplete:
-            raise Incomplete(message)
+            raise PartialDeliveryError(message)
         return message
 
-    async def _try(self, channel: ChannelRef) -> Exception | None:
+    async def _attempt(self, channel: ChannelRef) -> Exception | None:
         """Record an attempt and raise its failure. Lost requests and responses are returned instead."""
-        self.tries.append(channel.channel)
-        if self.down is not None:
-            raise self.down
-        if self.meanwhile is not None:
-            await self.meanwhile(channel)
-        queued = self.faults.get(channel.channel)
+        self.attempts.append(channel.channel)
+        if self.outage is not None:
+            raise self.outage
+        if self.on_attempt is not None:
+            await self.on_attempt(channel)
+        queued = self.failures.get(channel.channel)
         failure = queued.popleft() if queued else None
         if isinstance(failure, asyncio.TimeoutError):
             await asyncio.Event().wait()  # Simulate a platform that never responds.
-        if failure is not None and not isinstance(failure, Arrived | Vanished):
+        if failure is not None and not isinstance(failure, ResponseLostError | RequestLostError):
             raise failure
         return failure

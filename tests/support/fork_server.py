@@ -25,36 +25,38 @@ from collections.abc import Mapping, Sequence
 from importlib import import_module
 from pathlib import Path
 
-_LONGEST = 1 << 20
-NOT_ALMIGHTY = "TEST_NOT_ALMIGHTY"
+_MAX_MESSAGE_BYTES = 1 << 20
+DROP_CAPABILITIES = "TEST_NOT_ALMIGHTY"
 """An environment variable that makes a child obey file permissions even when it runs as root."""
 
 
-class Started:
+class ForkedProcess:
     """A child of the fork server. Its exit code arrives on the connection that requested it."""
 
-    def __init__(self, line: socket.socket, pid: int) -> None:
+    def __init__(self, connection: socket.socket, pid: int) -> None:
         self.pid = pid
         self.returncode: int | None = None
-        self._line = line
+        self._connection = connection
 
-    def finish(self, timeout: float | None = None) -> int:
+    def wait_blocking(self, timeout: float | None = None) -> int:
         """Block until the process exits and return its exit code, which is negative for a signal.
 
         Raises:
             TimeoutError: The process is still running after `timeout` seconds.
         """
         if self.returncode is None:
-            self._line.settimeout(timeout)
-            self._ended(self._line.recv(_LONGEST))
+            self._connection.settimeout(timeout)
+            self._record_exit(self._connection.recv(_MAX_MESSAGE_BYTES))
         assert self.returncode is not None
         return self.returncode
 
     async def wait(self) -> int:
         """Wait asynchronously for the process to exit and return its exit code."""
         if self.returncode is None:
-            self._line.setblocking(False)
-            self._ended(await asyncio.get_running_loop().sock_recv(self._line, _LONGEST))
+            self._connection.setblocking(False)
+            self._record_exit(
+                await asyncio.get_running_loop().sock_recv(self._connection, _MAX_MESSAGE_BYTES)
+            )
         assert self.returncode is not None
         return self.returncode
 
@@ -70,12 +72,12 @@ class Started:
         """Send SIGKILL to the process."""
         self.send_signal(signal.SIGKILL)
 
-    def _ended(self, code: bytes) -> None:
+    def _record_exit(self, code: bytes) -> None:
         self.returncode = json.loads(code)
-        self._line.close()
+        self._connection.close()
 
 
-def serve(address: Path, environment: Mapping[str, str]) -> subprocess.Popen[bytes]:
+def start_fork_server(address: Path, environment: Mapping[str, str]) -> subprocess.Popen[bytes]:
     """Start a fork server on a socket. It loads the program on first use and exits when its stdin closes."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
         listener.bind(str(address))
@@ -90,14 +92,14 @@ def serve(address: Path, environment: Mapping[str, str]) -> subprocess.Popen[byt
         )
 
 
-class Loaded:
+class ForkClient:
     """A client of the fork server that listens at `address` and was started with `environment`."""
 
     def __init__(self, address: Path, environment: Mapping[str, str]) -> None:
         self._address = str(address)
         self._environment = environment
 
-    def can_be(self, environment: Mapping[str, str]) -> bool:
+    def supports_environment(self, environment: Mapping[str, str]) -> bool:
         """Return whether a new interpreter in an environment would have the server's locale and settings."""
         return environment.get("LANG", "").endswith(".UTF-8") and all(
             environment.get(name) == self._environment.get(name)
@@ -106,26 +108,26 @@ class Loaded:
         )
 
     def start(
-        self, words: Sequence[str], folder: Path, environment: Mapping[str, str], streams: Sequence[int]
-    ) -> Started:
+        self, arguments: Sequence[str], folder: Path, environment: Mapping[str, str], streams: Sequence[int]
+    ) -> ForkedProcess:
         """Start the program with the file descriptors in `streams` as stdin, stdout and stderr."""
         connection = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         connection.connect(self._address)
-        message = json.dumps({"words": words, "folder": str(folder), "environment": dict(environment)})
+        message = json.dumps({"words": arguments, "folder": str(folder), "environment": dict(environment)})
         socket.send_fds(connection, [message.encode()], streams)
-        return Started(connection, json.loads(connection.recv(_LONGEST)))
+        return ForkedProcess(connection, json.loads(connection.recv(_MAX_MESSAGE_BYTES)))
 
 
 # The server process
 
 
-_NEEDED = (
+_PRELOADED_MODULES = (
     "bot.app.cli",
     "bot.app.check",
     "bot.app.export",
     "storage.db.health",
     "storage.db.migrate",
-    "adapters.console.transcript",
+    "adapters.console.message_feed",
     "adapters.console.session",
     "adapters.console.terminal",
     "adapters.discord.platform",
@@ -151,22 +153,22 @@ _NEEDED = (
 )
 
 
-def _load() -> None:
+def _preload() -> None:
     """Import the modules, and run the demo to fill the lazy caches of statements, patterns and texts."""
-    for module in _NEEDED:
+    for module in _PRELOADED_MODULES:
         import_module(module)
     from adapters.console import demo
-    from bot.app.bootstrap import fresh
-    from bot.app.check import of_languages
+    from bot.app.bootstrap import make_playground_builder
+    from bot.app.check import check_catalogs
     from bot.system import VirtualClock
 
     with tempfile.TemporaryDirectory() as folder:
-        build, clock = fresh(Path(folder)), VirtualClock(demo.START)
-        asyncio.run(demo.show(build, clock, lambda text: None, pauses=False, bold=False))
-    of_languages()
+        build, clock = make_playground_builder(Path(folder)), VirtualClock(demo.DEMO_START_TIME)
+        asyncio.run(demo.run_demo(build, clock, lambda text: None, pauses=False, bold=False))
+    check_catalogs()
 
 
-def _serve(door: socket.socket) -> list[str]:
+def _serve(listener: socket.socket) -> list[str]:
     """Fork a child for each request until stdin closes. Only the children return, with their arguments."""
     wakeup_read, wakeup_write = os.pipe()
     for descriptor in (wakeup_read, wakeup_write):
@@ -175,21 +177,21 @@ def _serve(door: socket.socket) -> list[str]:
     signal.set_wakeup_fd(wakeup_write, warn_on_full_buffer=False)
     connections: dict[int, socket.socket] = {}
     while True:
-        ready, _, _ = select.select([0, door.fileno(), wakeup_read], [], [])
+        ready, _, _ = select.select([0, listener.fileno(), wakeup_read], [], [])
         if wakeup_read in ready:
-            os.read(wakeup_read, _LONGEST)
-            _tell_of_ended(connections)
-        if door.fileno() in ready:
-            connection, _ = door.accept()
-            message, streams, _, _ = socket.recv_fds(connection, _LONGEST, 3)
+            os.read(wakeup_read, _MAX_MESSAGE_BYTES)
+            _report_exit_codes(connections)
+        if listener.fileno() in ready:
+            connection, _ = listener.accept()
+            message, streams, _, _ = socket.recv_fds(connection, _MAX_MESSAGE_BYTES, 3)
             if (pid := os.fork()) == 0:
                 signal.set_wakeup_fd(-1)
                 signal.signal(signal.SIGCHLD, previous_handler)
-                for sock in (connection, door, *connections.values()):
+                for sock in (connection, listener, *connections.values()):
                     sock.close()
                 for descriptor in (wakeup_read, wakeup_write):
                     os.close(descriptor)
-                return _become(json.loads(message), streams)
+                return _set_up_child(json.loads(message), streams)
             for stream in streams:
                 os.close(stream)
             connections[pid] = connection
@@ -198,26 +200,26 @@ def _serve(door: socket.socket) -> list[str]:
             sys.exit()
 
 
-def _tell_of_ended(lines: dict[int, socket.socket]) -> None:
-    while lines:
+def _report_exit_codes(connections: dict[int, socket.socket]) -> None:
+    while connections:
         pid, status = os.waitpid(-1, os.WNOHANG)
         if pid == 0:
             return
-        with lines.pop(pid) as connection:
+        with connections.pop(pid) as connection:
             try:
                 connection.send(json.dumps(os.waitstatus_to_exitcode(status)).encode())
             except OSError:  # The client has disconnected.
                 continue
 
 
-def _become(message: dict[str, object], streams: Sequence[int]) -> list[str]:
+def _set_up_child(message: dict[str, object], streams: Sequence[int]) -> list[str]:
     arguments, environment = message["words"], message["environment"]
     assert isinstance(arguments, list)
     assert isinstance(environment, dict)
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(str(message["folder"]))
-    if NOT_ALMIGHTY in environment and os.geteuid() == 0:
+    if DROP_CAPABILITIES in environment and os.geteuid() == 0:
         version, no_capabilities = (ctypes.c_uint32 * 2)(0x20080522), (ctypes.c_uint32 * 6)()
         assert ctypes.CDLL(None).capset(version, no_capabilities) == 0
     tempfile.tempdir = None  # Look it up again in the new environment.
@@ -233,7 +235,7 @@ def _become(message: dict[str, object], streams: Sequence[int]) -> list[str]:
     return arguments
 
 
-def _leave(codes: list[int]) -> None:
+def _exit_quickly(codes: list[int]) -> None:
     """Exit without interpreter shutdown, because freeing every object takes longer than most commands."""
     if codes:
         sys.stdout.flush()
@@ -243,11 +245,11 @@ def _leave(codes: list[int]) -> None:
 
 if __name__ == "__main__":
     _codes: list[int] = []
-    atexit.register(_leave, _codes)
+    atexit.register(_exit_quickly, _codes)
     with socket.socket(fileno=int(sys.argv[1])) as _listener:
         if 0 in select.select([0, _listener.fileno()], [], [])[0]:
             sys.exit()
-        _load()
+        _preload()
         _arguments = _serve(_listener)
     from bot.app.cli import main
 

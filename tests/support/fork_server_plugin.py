@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.program import share_loaded
+from tests.support.program import start_shared_fork_server
 
 
 def pytest_configure(config: pytest.Config) -> None:
     """Start the fork server in the controller process."""
     if not hasattr(config, "workerinput"):
-        share_loaded()
+        start_shared_fork_server()

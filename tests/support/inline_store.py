@@ -15,16 +15,16 @@ from typing import TypeVar
 import sqlalchemy as sa
 
 from storage.db.database import Database
-from storage.db.store import Connection, Store, _Outcome, _Queue, _waiting
+from storage.db.store import ReconnectingConnection, Store, _drain_queue, _Outcome, _Queue
 from storage.session import UnitOfWork
 
 R = TypeVar("R")
 
 
-class _Borrower(Connection):
+class _SharedReadConnection(ReconnectingConnection):
     """A reader that shares the writer's SQLite connection, to avoid reloading all pages after each commit."""
 
-    def __init__(self, database: Database, writer: Connection) -> None:
+    def __init__(self, database: Database, writer: ReconnectingConnection) -> None:
         super().__init__(database, writer._capabilities, writes=False)
         self._writer, self._changes = writer, 0
 
@@ -45,16 +45,16 @@ class _Borrower(Connection):
 class SameThreadStore(Store):
     """A store that runs transactions in the event loop, after the callbacks that are already ready."""
 
-    def _start(self) -> list[threading.Thread]:
-        self._reader = Connection(self.database, self.capabilities, writes=False)
-        if self.database.sqlite:
-            self._reader = _Borrower(self.database, self._connection)
+    def _start_threads(self) -> list[threading.Thread]:
+        self._reader = ReconnectingConnection(self.database, self.capabilities, writes=False)
+        if self.database.is_sqlite:
+            self._reader = _SharedReadConnection(self.database, self._connection)
         return []
 
-    def _ask(
+    def _submit(
         self, queue: _Queue, work: Callable[[UnitOfWork], R], lane: str = "", long: bool = False
     ) -> asyncio.Future[R]:
-        future = super()._ask(queue, work, lane, long)
+        future = super()._submit(queue, work, lane, long)
         loop = future.get_loop()
         if getattr(loop, "_ready", True):
             loop.call_soon(self._drain, queue)
@@ -63,12 +63,12 @@ class SameThreadStore(Store):
         return future
 
     def _drain(self, queue: _Queue) -> None:
-        if batch := _waiting(queue):
-            self._run(queue, self._connection if queue is self._writes else self._reader, batch)
+        if batch := _drain_queue(queue):
+            self._run_pending(queue, self._connection if queue is self._writes else self._reader, batch)
 
-    def _give(self, outcomes: Sequence[_Outcome], promised: bool = False) -> None:
+    def _deliver(self, outcomes: Sequence[_Outcome], wakes_scheduler: bool = False) -> None:
         if not outcomes[0].work.loop.is_closed():
-            self._answer(outcomes, promised)
+            self._resolve_futures(outcomes, wakes_scheduler)
 
     def close(self) -> None:
         """Run the remaining transactions and close the connections."""

@@ -1,17 +1,20 @@
 """The English words that `typed.toml` may translate, because a declaration or the code looks for them."""
 
 from __future__ import annotations
+
 import ast
 import re
 from collections.abc import Iterator
 from pathlib import Path
+
 from babel import Locale
+
 from bot.framework.params import ChoiceParam
 from bot.framework.signature import get_signature
 from bot.i18n.catalog import list_languages
-from bot.i18n.input_words import SAME
+from bot.i18n.input_words import ENGLISH_SYNONYMS
 from bot.models.members import OFFERED_STAKEHOLDERS
-from bot.parse.command_finder import map_names
+from bot.parse.command_finder import map_command_names
 from commands import FEATURES
 
 ROOT = Path(__file__).parents[2]
@@ -24,23 +27,23 @@ def list_command_names() -> set[str]:
     return {
         name
         for command in commands
-        if command.permission.of_people
-        for name in map_names(get_signature(command))
+        if command.permission.is_for_users
+        for name in map_command_names(get_signature(command))
     }
 
 
 def list_known_words() -> set[str]:
     """List the declared names, their words, and the words in modules that look up translations."""
     names = list_command_names()
-    words = {*names, *(word for name in names for word in name.split()), *SAME}
+    words = {*names, *(word for name in names for word in name.split()), *ENGLISH_SYNONYMS}
     words |= {text.source for text in OFFERED_STAKEHOLDERS}
     words |= {str(Locale.parse(code).english_name).lower() for code in list_languages()}
     for handler in (handler for feature in FEATURES for handler in feature.commands):
         for param in get_signature(handler.command).params:
             words.add(param.name)
-            if isinstance(param.kind, ChoiceParam):
-                words |= {re.sub("[-_]", " ", member.value) for member in param.kind.choices}
-                words |= {word for _, listed in param.kind.aliases for word in listed.split(", ")}
+            if isinstance(param.type, ChoiceParam):
+                words |= {re.sub("[-_]", " ", member.value) for member in param.type.choices}
+                words |= {word for _, listed in param.type.aliases for word in listed.split(", ")}
     for path in (*(ROOT / "bot").rglob("*.py"), *(ROOT / "commands").rglob("*.py")):
         if LOOKUPS.search(source := path.read_text(encoding="utf-8")):
             for literal in _list_literals(ast.parse(source)):

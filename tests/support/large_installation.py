@@ -10,16 +10,16 @@ from sqlmodel import AutoString
 
 from storage.db.database import Database
 from storage.db.registry import metadata
-from storage.engine.outbox import OUTBOX, TIMER
+from storage.engine.outbox import JOB, OUTBOX
 from storage.polls.polls import POLL
 
-_KEYS_OF_OTHERS: Final = {OUTBOX.c.subject, OUTBOX.c.address, POLL.c.told_in}
+_REFERENCE_COLUMNS: Final = {OUTBOX.c.subject, OUTBOX.c.address, POLL.c.result_subject}
 """Columns that hold the key or address of something that is also copied."""
-_WAITS: Final = {TIMER.c.due_at, TIMER.c.held_until}
-_FOR_EVER: Final = "9999-12-31 00:00:00.000000+00:00"
+_DUE_COLUMNS: Final = {JOB.c.due_at, JOB.c.available_at}
+_FAR_FUTURE: Final = "9999-12-31 00:00:00.000000+00:00"
 
 
-def copy(url: str, times: int, tables: Iterable[sa.Table] = metadata.sorted_tables) -> None:
+def duplicate_rows(url: str, times: int, tables: Iterable[sa.Table] = metadata.sorted_tables) -> None:
     """Insert `times` copies of all rows in the given tables.
 
     Each copy of a group has its own members, channels and cards. Its jobs never become due.
@@ -27,35 +27,37 @@ def copy(url: str, times: int, tables: Iterable[sa.Table] = metadata.sorted_tabl
     database = Database(url)
     numbers = sa.select(sa.literal(1).label("copy")).cte("numbers", recursive=True)
     numbers = numbers.union_all(sa.select(numbers.c.copy + 1).where(numbers.c.copy < times))
-    with database.schema_change() as connection:
-        if not database.sqlite:
+    with database.begin_schema_change() as connection:
+        if not database.is_sqlite:
             connection.execute(
                 sa.text("SET LOCAL session_replication_role = replica")
             )  # Disable foreign key checks.
-        id_offset = max(_last_id(connection, table) for table in metadata.sorted_tables)
+        id_offset = max(_get_max_id(connection, table) for table in metadata.sorted_tables)
         for table in tables:
-            values = {column.name: _copied(column, numbers.c.copy * id_offset) for column in table.c}
+            values = {
+                column.name: _make_copy_expression(column, numbers.c.copy * id_offset) for column in table.c
+            }
             copied = sa.select(*values.values()).select_from(table.join(numbers, sa.true()))
             connection.execute(sa.insert(table).from_select(list(values), copied, include_defaults=False))
-            if not database.sqlite and "id" in table.c and _is_id(table.c.id):
-                last = _last_id(connection, table)
+            if not database.is_sqlite and "id" in table.c and _is_id(table.c.id):
+                last = _get_max_id(connection, table)
                 connection.execute(sa.select(sa.func.setval(f'"{table.name}_id_seq"', last + 1)))
     database.engine.dispose()
 
 
-def _last_id(connection: sa.Connection, table: sa.Table) -> int:
+def _get_max_id(connection: sa.Connection, table: sa.Table) -> int:
     if "id" not in table.c or not _is_id(table.c.id):
         return 0
     return connection.execute(sa.select(sa.func.max(table.c.id))).scalar() or 0
 
 
-def _copied(column: sa.Column[Any], distance: sa.ColumnElement[int]) -> sa.ColumnElement[Any]:
-    if column in _WAITS:
-        return sa.literal_column(f"'{_FOR_EVER}'").label(column.name)
+def _make_copy_expression(column: sa.Column[Any], offset: sa.ColumnElement[int]) -> sa.ColumnElement[Any]:
+    if column in _DUE_COLUMNS:
+        return sa.literal_column(f"'{_FAR_FUTURE}'").label(column.name)
     if _is_id(column):
-        return (column + distance).label(column.name)
-    if column in _KEYS_OF_OTHERS or _makes_unique(column):
-        return (column + "~" + sa.cast(distance, sa.String)).label(column.name)
+        return (column + offset).label(column.name)
+    if column in _REFERENCE_COLUMNS or _needs_unique_suffix(column):
+        return (column + "~" + sa.cast(offset, sa.String)).label(column.name)
     return column
 
 
@@ -64,7 +66,7 @@ def _is_id(column: sa.Column[Any]) -> bool:
     return isinstance(column.type, sa.Integer) and any(name == "id" or name.endswith("_id") for name in names)
 
 
-def _makes_unique(column: sa.Column[Any]) -> bool:
+def _needs_unique_suffix(column: sa.Column[Any]) -> bool:
     """Return whether a column is the last text column of a unique constraint that contains no id."""
     constraints: list[Any] = [column.table.primary_key]
     constraints += [

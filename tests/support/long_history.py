@@ -11,21 +11,21 @@ from typing import Any, Final
 
 import sqlalchemy as sa
 
-from storage.audit import ENTRY
+from storage.audit import AUDIT_ENTRY
 from storage.db.base import UtcDateTime
 from storage.db.registry import metadata
-from storage.engine.outbox import OUTBOX, TIMER
-from storage.rotation.turns import HOLDER, TURN
+from storage.engine.outbox import JOB, OUTBOX
+from storage.rotation.turns import TURN, TURN_ASSIGNMENT
 
-Keys = dict[sa.Table, set[tuple[Any, ...]]]
+PrimaryKeys = dict[sa.Table, set[tuple[Any, ...]]]
 """The primary keys of rows, by table."""
-_PLAYED: Final = 20
+_SCENARIO_WEEKS: Final = 20
 """An upper bound on the length of the scenario. The copies are placed before it."""
-_APART: Final = 10_000
+_ID_OFFSET: Final = 10_000
 """Larger than any id or number in the original week. Copies count downwards, so their ids are older too."""
 
 
-def keys_in(path: Path) -> Keys:
+def read_primary_keys(path: Path) -> PrimaryKeys:
     """Return the primary keys of all rows in an SQLite file."""
     with closing(sqlite3.connect(path)) as database:
         return {
@@ -34,9 +34,9 @@ def keys_in(path: Path) -> Keys:
         }
 
 
-def repeat(path: Path, before: Keys, after: Keys, weeks: int) -> None:
+def copy_into_past_weeks(path: Path, before: PrimaryKeys, after: PrimaryKeys, weeks: int) -> None:
     """Copy the rows that were added between `before` and `after`, in their current state, into past weeks."""
-    added = {table: after[table] - before[table] for table in after if table is not TIMER}
+    added = {table: after[table] - before[table] for table in after if table is not JOB}
     with closing(sqlite3.connect(path)) as database, database:
         database.row_factory = sqlite3.Row
         for table, keys in added.items():
@@ -44,19 +44,21 @@ def repeat(path: Path, before: Keys, after: Keys, weeks: int) -> None:
             for row in database.execute(f'SELECT * FROM "{table.name}"').fetchall():
                 if tuple(row[column.name] for column in table.primary_key) not in keys:
                     continue
-                if table is HOLDER and (row["turn_id"],) not in added[TURN]:
+                if table is TURN_ASSIGNMENT and (row["turn_id"],) not in added[TURN]:
                     continue  # Otherwise one turn would have hundreds of holders.
-                changed = _changed(table, row, added)
+                changed = _list_changing_columns(table, row, added)
                 columns = [
-                    _earlier(table.c[name], value, weeks) if table.c[name] in changed else [value] * weeks
+                    _list_past_values(table.c[name], value, weeks)
+                    if table.c[name] in changed
+                    else [value] * weeks
                     for name, value in dict(row).items()
                 ]
                 database.executemany(insert, zip(*columns, strict=True))
 
 
-def _changed(table: sa.Table, row: sqlite3.Row, added: Keys) -> set[sa.Column[Any]]:
+def _list_changing_columns(table: sa.Table, row: sqlite3.Row, added: PrimaryKeys) -> set[sa.Column[Any]]:
     """Return the columns that differ between copies: times, ids of copied rows, and unique values."""
-    changed = {OUTBOX.c.subject, ENTRY.c.subject}
+    changed = {OUTBOX.c.subject, AUDIT_ENTRY.c.subject}
     for column in table.c:
         targets = [key.column.table for key in column.foreign_keys] or [table] * (column.name == "id")
         if isinstance(column.type, UtcDateTime) or any(
@@ -75,17 +77,17 @@ def _changed(table: sa.Table, row: sqlite3.Row, added: Keys) -> set[sa.Column[An
     return changed
 
 
-def _earlier(column: sa.Column[Any], value: Any, weeks: int) -> list[Any]:
+def _list_past_values(column: sa.Column[Any], value: Any, weeks: int) -> list[Any]:
     """Return a column's value in each copy."""
-    weeks_ago = range(_PLAYED, _PLAYED + weeks)
+    weeks_ago = range(_SCENARIO_WEEKS, _SCENARIO_WEEKS + weeks)
     if value is None:
         return [None] * weeks
     if isinstance(column.type, UtcDateTime):
-        return _earlier_moments(value, weeks_ago)
-    return [value - week * _APART if isinstance(value, int) else f"{value}~{week}" for week in weeks_ago]
+        return _list_past_times(value, weeks_ago)
+    return [value - week * _ID_OFFSET if isinstance(value, int) else f"{value}~{week}" for week in weeks_ago]
 
 
 @cache  # Most rows share a few timestamps.
-def _earlier_moments(value: str, ago: range) -> list[str]:
+def _list_past_times(value: str, weeks_ago: range) -> list[str]:
     original = datetime.fromisoformat(value)
-    return [(original - timedelta(weeks=week)).isoformat(" ", "microseconds") for week in ago]
+    return [(original - timedelta(weeks=week)).isoformat(" ", "microseconds") for week in weeks_ago]

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.blocks import Block, Select
-from bot.framework.buttons import PICK
+from bot.framework.buttons import COMMAND_MENU_PATH
 from bot.framework.payloads import decode_payload
-from bot.i18n import source_of
+from bot.i18n import get_source_text
 from bot.models.interactions import Reply
 from commands import FEATURES
 
-KNOWN = {
+KNOWN_FEATURES = {
     "action",
     "charter",
     "decision",
@@ -31,35 +31,35 @@ KNOWN = {
     "rota",
 }
 """Features that the reference views and those tests cover explicitly. A new feature need not be listed."""
-_COMMANDS = {
+_NEW_COMMANDS = {
     handler.command.path: handler.command
     for feature in FEATURES
-    if feature.name not in KNOWN
+    if feature.name not in KNOWN_FEATURES
     for handler in feature.commands
 }
 
 
-def examples() -> Iterator[str]:
+def list_example_lines() -> Iterator[str]:
     """Yield the example of each new command that adds or changes something, in declaration order.
 
     The examples were written for the help text, so some may be rejected.
     """
-    for command in _COMMANDS.values():
-        if command.permission.of_people and not command.read_only and not command.confirm.ends_entity:
+    for command in _NEW_COMMANDS.values():
+        if command.permission.is_for_users and not command.read_only and not command.confirm.ends_entity:
             example = command.example
-            yield example if isinstance(example, str) else source_of(example)
+            yield example if isinstance(example, str) else get_source_text(example)
 
 
-def without_their_entries(reply: Reply) -> Reply:
+def remove_new_menu_options(reply: Reply) -> Reply:
     """Return a reply without the menu options of new features, which the reference views do not list."""
 
     def filter_options(block: Block) -> Block:
-        if not isinstance(block, Select) or block.path != PICK:
+        if not isinstance(block, Select) or block.path != COMMAND_MENU_PATH:
             return block
         return replace(
             block,
             options=tuple(
-                option for option in block.options if decode_payload(option.value)[0] not in _COMMANDS
+                option for option in block.options if decode_payload(option.value)[0] not in _NEW_COMMANDS
             ),
         )
 

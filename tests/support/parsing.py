@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.addresses import AccountRef, ChannelRef
 from bot.framework.registry import Registry
 from bot.framework.signature import get_signature
-from bot.i18n.input_words import reading_in
+from bot.i18n.input_words import use_input_languages
 from bot.models.interactions import Request, RequestSource
 from bot.parse.parser import CommandParser, PreparedCommand
 from commands import FEATURES
@@ -15,11 +15,11 @@ REGISTRY = Registry(FEATURES)
 PARSER = CommandParser(REGISTRY)
 
 
-def parse(line: str, language: str = "en") -> PreparedCommand[UnitOfWork]:
+def parse_line(line: str, language: str = "en") -> PreparedCommand[UnitOfWork]:
     """Parse a command line in a given input language."""
     account, channel = AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main")
-    with reading_in(language):
+    with use_input_languages(language):
         return PARSER.parse(Request("1", account, channel, RequestSource.LINE, line=line))
 
 
-SPECS = {path: get_signature(handler.command) for path, handler in REGISTRY.commands.items()}
+SIGNATURES = {path: get_signature(handler.command) for path, handler in REGISTRY.commands.items()}

@@ -1,52 +1,47 @@
 """Builders, Hypothesis strategies and a reference count for tests of poll rules."""
 
 from __future__ import annotations
+
 import itertools
 import json
 from collections import Counter
-from collections.abc import Iterable
-from collections.abc import Mapping
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
 from functools import cache
 from pathlib import Path
 from typing import Any
-from hypothesis import strategies as st
-from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import ABSTAIN
-from commands.polls.rules.methods import AGREE
-from commands.polls.rules.methods import ASIDE
-from commands.polls.rules.methods import NO
-from commands.polls.rules.methods import OBJECT
-from commands.polls.rules.methods import YES
-from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.poll_rules import PollRules
-from commands.polls.rules.poll_rules import RollSize
-from commands.polls.rules.results import BallotCount
-from commands.polls.rules.results import PollResult
-from commands.polls.rules.thresholds import Threshold
-from commands.polls.rules.thresholds import ThresholdBase
 
-PUBLISHED = Path(__file__).parents[1] / "data" / "published"
+from hypothesis import strategies as st
+
+from commands.polls.rules.counting import count_poll
+from commands.polls.rules.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YES, VotingMethod
+from commands.polls.rules.poll_rules import PollRules, RollSize
+from commands.polls.rules.results import BallotCount, PollResult
+from commands.polls.rules.thresholds import Threshold, ThresholdBase
+
+PUBLISHED_DATA_DIR = Path(__file__).parents[1] / "data" / "published"
 """The directory of published elections, draws and rules with known outcomes."""
-SIDES = {VotingMethod.VOTE: (YES, NO, ABSTAIN), VotingMethod.CONSENT: (AGREE, OBJECT, ASIDE)}
-FIRST = (VotingMethod.VOTE, VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.CONSENT)
+CHOICES_BY_METHOD = {
+    VotingMethod.VOTE: (YES, NO, ABSTAIN),
+    VotingMethod.CONSENT: (AGREE, OBJECT, STAND_ASIDE),
+}
+BASIC_METHODS = (VotingMethod.VOTE, VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.CONSENT)
 """The methods that only compare votes with a threshold. The others have their own tests."""
 OPTIONS = ("Geneva", "Nairobi", "Montevideo")
 
 
-def examples(name: str) -> Any:
+def load_examples(name: str) -> Any:
     """Load a JSON file of worked examples from the test data directory."""
-    return json.loads((PUBLISHED / f"{name}.json").read_text(encoding="utf-8"))
+    return json.loads((PUBLISHED_DATA_DIR / f"{name}.json").read_text(encoding="utf-8"))
 
 
-def roll(**groups: int | tuple[int, int]) -> tuple[RollSize, ...]:
+def make_roll(**groups: int | tuple[int, int]) -> tuple[RollSize, ...]:
     """Build a voter roll. `government=4, civil=(5, 3)` gives four voters, and five of whom three are available."""
     pairs = {name: size if isinstance(size, tuple) else (size, size) for name, size in groups.items()}
     return tuple(RollSize(name, *pair) for name, pair in pairs.items())
 
 
-def counts(**groups: Mapping[str, int]) -> list[BallotCount]:
+def make_counts(**groups: Mapping[str, int]) -> list[BallotCount]:
     """Build ballot counts from arguments such as `government={"yes": 3, "no": 1}`."""
     return [
         BallotCount(name, choice, number)
@@ -55,15 +50,17 @@ def counts(**groups: Mapping[str, int]) -> list[BallotCount]:
     ]
 
 
-def vote(rules: PollRules, yes: int, no: int, abstain: int = 0, seats: int | None = None) -> PollResult:
+def count_motion(
+    rules: PollRules, yes: int, no: int, abstain: int = 0, seats: int | None = None
+) -> PollResult:
     """Count a yes/no vote in one stakeholder group, whose roll is just those who voted unless `seats` is given."""
     size = yes + no + abstain if seats is None else seats
-    return tally(rules, (), roll(all=size), counts(all={YES: yes, NO: no, ABSTAIN: abstain}))
+    return count_poll(rules, (), make_roll(all=size), make_counts(all={YES: yes, NO: no, ABSTAIN: abstain}))
 
 
 # Strategies
 
-names = ("government", "private", "civil", "technical")
+_STAKEHOLDERS = ("government", "private", "civil", "technical")
 
 
 # Generating data costs more than counting, so small values are sampled from lists and strategies are cached.
@@ -71,7 +68,7 @@ _FRACTIONS = [Fraction(above, below) for below in range(1, 13) for above in rang
 
 
 @cache
-def thresholds() -> st.SearchStrategy[Threshold]:
+def threshold_strategy() -> st.SearchStrategy[Threshold]:
     """Generate valid thresholds with small denominators."""
     combinations = itertools.product(_FRACTIONS, (False, True), ThresholdBase)
     return st.sampled_from(
@@ -82,13 +79,13 @@ def thresholds() -> st.SearchStrategy[Threshold]:
     )
 
 
-def rules_of(*methods: VotingMethod) -> st.SearchStrategy[PollRules]:
+def rules_strategy(*methods: VotingMethod) -> st.SearchStrategy[PollRules]:
     """Generate rules for the given methods, or for `BASIC_METHODS`."""
-    optional_threshold = st.none() | thresholds()
+    optional_threshold = st.none() | threshold_strategy()
     shares = st.just(Fraction(0)) | st.sampled_from(_FRACTIONS)
     return st.builds(
         PollRules,
-        st.sampled_from(methods or FIRST),
+        st.sampled_from(methods or BASIC_METHODS),
         threshold=optional_threshold,
         quorum=shares,
         group_threshold=optional_threshold,
@@ -97,11 +94,11 @@ def rules_of(*methods: VotingMethod) -> st.SearchStrategy[PollRules]:
     )
 
 
-def rolls() -> st.SearchStrategy[tuple[RollSize, ...]]:
+def roll_strategy() -> st.SearchStrategy[tuple[RollSize, ...]]:
     """Generate rolls of up to three stakeholder groups with up to six voters each."""
     size = st.one_of([st.tuples(st.just(seats), st.integers(0, seats)) for seats in range(7)])
     return st.lists(size, min_size=1, max_size=3).map(
-        lambda sizes: tuple(RollSize(name, *size) for name, size in zip(names, sizes, strict=False))
+        lambda sizes: tuple(RollSize(name, *size) for name, size in zip(_STAKEHOLDERS, sizes, strict=False))
     )
 
 
@@ -109,7 +106,7 @@ def rolls() -> st.SearchStrategy[tuple[RollSize, ...]]:
 def _choice_or_none(method: VotingMethod) -> st.SearchStrategy[str | None]:
     """Generate any valid stored choice for `OPTIONS`, or, half of the time, None for a non-voter."""
     approvals = ("#1", "#2", "#3", "#1|#2", "#1|#3", "#2|#3", "#1|#2|#3")
-    choices = SIDES.get(method) or (
+    choices = CHOICES_BY_METHOD.get(method) or (
         *(approvals if method is VotingMethod.APPROVAL else approvals[:3]),
         ABSTAIN,
     )
@@ -117,13 +114,15 @@ def _choice_or_none(method: VotingMethod) -> st.SearchStrategy[str | None]:
 
 
 @st.composite
-def ballots_on(draw: st.DrawFn, method: VotingMethod, on: Sequence[RollSize]) -> dict[tuple[str, int], str]:
+def ballots_strategy(
+    draw: st.DrawFn, method: VotingMethod, voter_roll: Sequence[RollSize]
+) -> dict[tuple[str, int], str]:
     """Generate choices for some of the voters on a roll: `{("civil", 2): "yes"}`."""
-    voters = [(size.stakeholder, voter) for size in on for voter in range(size.seats)]
+    voters = [(size.stakeholder, voter) for size in voter_roll for voter in range(size.seats)]
     return {voter: choice for voter in voters if (choice := draw(_choice_or_none(method)))}
 
 
-def rows(ballots: Mapping[tuple[str, int], str]) -> list[BallotCount]:
+def aggregate_ballots(ballots: Mapping[tuple[str, int], str]) -> list[BallotCount]:
     """Aggregate individual ballots into counts, as the storage layer does."""
     summed = Counter((stakeholder, choice) for (stakeholder, _), choice in ballots.items())
     return [BallotCount(stakeholder, choice, number) for (stakeholder, choice), number in summed.items()]
@@ -132,9 +131,11 @@ def rows(ballots: Mapping[tuple[str, int], str]) -> list[BallotCount]:
 # Reference implementation
 
 
-def passes(rules: PollRules, on: Sequence[RollSize], ballots: Mapping[tuple[str, int], str]) -> bool:
+def passes_by_hand_count(
+    rules: PollRules, voter_roll: Sequence[RollSize], ballots: Mapping[tuple[str, int], str]
+) -> bool:
     """Return whether a vote or consent poll passes, by counting its ballots one at a time."""
-    in_favor, against, neutral = SIDES[rules.method]
+    in_favor, against, neutral = CHOICES_BY_METHOD[rules.method]
     if not ballots or (rules.method is VotingMethod.CONSENT and against in ballots.values()):
         return False
     if rules.method is VotingMethod.CONSENT and not rules.threshold and in_favor not in ballots.values():
@@ -157,17 +158,17 @@ def passes(rules: PollRules, on: Sequence[RollSize], ballots: Mapping[tuple[str,
             ThresholdBase.CAST: len(cast),
             ThresholdBase.VOTING: sum(choice != neutral for choice in cast),
             ThresholdBase.ROLL: len(cast) if one_group and not available else seats,
-        }[threshold.of]
+        }[threshold.base]
         if base == 0:
             return one_group
         share = Fraction(cast.count(in_favor), base)
         return share > threshold.fraction if threshold.strict else share >= threshold.fraction
 
     voted = {stakeholder for stakeholder, _ in ballots}
-    expected = {size.stakeholder for size in on if size.available} | voted
+    expected = {size.stakeholder for size in voter_roll if size.available} | voted
     group_rules = (rules.group_threshold, rules.group_quorum)
     return (
         len(voted) >= min(rules.groups, len(expected))
-        and meets_rules(rules.threshold, rules.quorum, on, False)
-        and all(meets_rules(*group_rules, [size], True) for size in on)
+        and meets_rules(rules.threshold, rules.quorum, voter_roll, False)
+        and all(meets_rules(*group_rules, [size], True) for size in voter_roll)
     )

@@ -42,7 +42,7 @@ def pytest_configure(config: pytest.Config) -> None:
         folder = Path(vars(config)["workerinput"]["folder"])
     else:
         folder = postgres.make_folder()
-        config.stash[_WATCHER] = postgres.watch(folder)
+        config.stash[_WATCHER] = postgres.start_watchdog(folder)
     config.stash[_FOLDER] = folder
     # The folder is in memory where possible, so `tmp_path` uses it too, unless --basetemp is given.
     os.environ["PYTEST_DEBUG_TEMPROOT"] = str(folder)
@@ -93,7 +93,7 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     """Report how many tests ran on which PostgreSQL server."""
-    if server := postgres.about(config.stash[_FOLDER]):
+    if server := postgres.describe_server(config.stash[_FOLDER]):
         terminalreporter.write_line(f"PostgreSQL lane: {_outcomes.total()} tests on {server}")
     if _is_requirement_unmet(config):
         terminalreporter.write_line(f"{REQUIRE_POSTGRES} is set, but no test passed on PostgreSQL.", red=True)
@@ -102,7 +102,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
 def pytest_unconfigure(config: pytest.Config) -> None:
     """Clean up the server and the shared directory."""
     if not _is_worker(config):
-        postgres.end(config.stash[_FOLDER], config.stash[_WATCHER])
+        postgres.clean_up(config.stash[_FOLDER], config.stash[_WATCHER])
 
 
 def _is_worker(config: pytest.Config) -> bool:
@@ -115,18 +115,18 @@ def _is_requirement_unmet(config: pytest.Config) -> bool:
 
 
 @pytest.fixture(scope="session")
-def databases(request: pytest.FixtureRequest) -> Iterator[postgres.Databases]:
+def databases(request: pytest.FixtureRequest) -> Iterator[postgres.DatabasePool]:
     """Provide fresh databases on the session's server, or skip the test if there is no server."""
-    Database.folder = request.config.stash[_FOLDER]
+    Database.sidecar_dir = request.config.stash[_FOLDER]
     try:
-        pool = postgres.Databases(request.config.stash[_FOLDER])
-    except postgres.NoServer as error:
+        pool = postgres.DatabasePool(request.config.stash[_FOLDER])
+    except postgres.NoServerError as error:
         pytest.skip(f"no PostgreSQL: {error}")
     yield pool
     pool.close()
 
 
 @pytest.fixture
-def postgres_url(databases: postgres.Databases) -> str:
+def postgres_url(databases: postgres.DatabasePool) -> str:
     """Provide a migrated database for a test of something that only PostgreSQL can do."""
-    return databases.fresh()
+    return databases.get_clean_url()

@@ -16,25 +16,25 @@ import psycopg
 import pytest
 from psycopg.pq import TransactionStatus
 
-from storage.db.database import Database, head_version
-from tests.support.sqlite_pool import kept_engine
+from storage.db.database import Database, get_head_version
+from tests.support.sqlite_pool import get_cached_engine
 
-_CONNECT, _VERSION = Database.connect, Database.version
+_CONNECT, _VERSION = Database.connect, Database.read_version
 
 
-def cut(connection: psycopg.Connection[Any]) -> bool:
+def is_disconnected(connection: psycopg.Connection[Any]) -> bool:
     """Return whether the server has closed an idle connection, the only reason for it to be readable."""
     return connection.pgconn.socket < 0 or bool(select.select([connection.pgconn.socket], [], [], 0)[0])
 
 
-class _Kept(psycopg.Connection[Any]):
-    back: list[_Kept] | None = None
+class _PooledConnection(psycopg.Connection[Any]):
+    pool: list[_PooledConnection] | None = None
     """The list of idle connections to return to, or None to close normally."""
-    lent = True
+    is_checked_out = True
 
     @property
     def closed(self) -> bool:
-        return not self.lent or super().closed
+        return not self.is_checked_out or super().closed
 
     def rollback(self) -> None:
         """Roll back without discarding prepared statements, which is safe because tests create no tables."""
@@ -44,27 +44,27 @@ class _Kept(psycopg.Connection[Any]):
 
     def close(self) -> None:
         """Return to the pool, unless the connection is broken or is a listener (the only user of autocommit)."""
-        if not self.lent:
+        if not self.is_checked_out:
             return
-        if self.back is None or self.autocommit or self.pgconn.transaction_status != TransactionStatus.IDLE:
+        if self.pool is None or self.autocommit or self.pgconn.transaction_status != TransactionStatus.IDLE:
             super().close()
         else:
-            self.lent = False
-            self.back.append(self)
+            self.is_checked_out = False
+            self.pool.append(self)
 
-    def end(self) -> None:
+    def disconnect(self) -> None:
         super().close()
 
 
-class Kept:
+class PostgresPool:
     """Pooled connections to one database."""
 
     def __init__(self) -> None:
-        self._resting: dict[bool, list[_Kept]] = {True: [], False: []}
+        self._idle: dict[bool, list[_PooledConnection]] = {True: [], False: []}
         """Idle connections, by whether they are writers."""
 
     @contextmanager
-    def story(self, url: str) -> Iterator[None]:
+    def activate(self, url: str) -> Iterator[None]:
         """Pool the connections to a migrated database within this context."""
         pooled_url = Database(url).url
 
@@ -76,35 +76,35 @@ class Kept:
             )
 
         def version(database: Database) -> str | None:
-            return head_version() if database.url == pooled_url else _VERSION(database)
+            return get_head_version() if database.url == pooled_url else _VERSION(database)
 
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(psycopg, "connect", _Kept.connect)
+            patch.setattr(psycopg, "connect", _PooledConnection.connect)
             patch.setattr(Database, "connect", connect)
-            patch.setattr(Database, "session_engine", kept_engine)
-            patch.setattr(Database, "version", version)
+            patch.setattr(Database, "get_session_engine", get_cached_engine)
+            patch.setattr(Database, "read_version", version)
             yield
 
-    def _connect(self, database: Database, writes: bool) -> _Kept:
-        idle = self._resting[writes]
+    def _connect(self, database: Database, writes: bool) -> _PooledConnection:
+        idle = self._idle[writes]
         while True:
             try:
                 connection = idle.pop()
             except IndexError:  # Checking for emptiness first would race with other threads.
-                created: _Kept = _CONNECT(database, writes=writes)
-                created.back = idle
+                created: _PooledConnection = _CONNECT(database, writes=writes)
+                created.pool = idle
                 return created
-            if not cut(connection):
-                connection.lent = True
+            if not is_disconnected(connection):
+                connection.is_checked_out = True
                 return connection
-            connection.end()
+            connection.disconnect()
 
-    def resting(self) -> list[int]:
+    def list_idle_pids(self) -> list[int]:
         """List the server process ids of the idle connections."""
-        return [connection.pgconn.backend_pid for idle in self._resting.values() for connection in idle]
+        return [connection.pgconn.backend_pid for idle in self._idle.values() for connection in idle]
 
-    def end(self) -> None:
+    def close(self) -> None:
         """Close all idle connections."""
-        for idle in self._resting.values():
+        for idle in self._idle.values():
             while idle:
-                idle.pop().end()
+                idle.pop().disconnect()

@@ -16,16 +16,16 @@ from pathlib import Path
 from typing import IO, Any
 
 from bot.frozen import frozen
-from tests.support.fork_server import Loaded, Started, serve
+from tests.support.fork_server import ForkClient, ForkedProcess, start_fork_server
 
 ROOT = Path(__file__).parent.parent.parent
-WORDS = [sys.executable, "-m", "bot"]
-LONGEST = 600
+PROGRAM_COMMAND = [sys.executable, "-m", "bot"]
+PROGRAM_TIMEOUT_SECONDS = 600
 """A limit that only a hanging program reaches, however slow the machine is."""
-_SOCKET = "TEST_PROGRAM_SOCKET"
+_SOCKET_VARIABLE = "TEST_PROGRAM_SOCKET"
 
 
-def free_port() -> int:
+def get_free_port() -> int:
     """Return an unused local port that is outside the ephemeral range and reserved for this process."""
     while True:
         port = next(_PORTS)
@@ -34,7 +34,7 @@ def free_port() -> int:
             return port
 
 
-def _ports(first: int = 11_000) -> Iterator[int]:
+def _reserve_ports(first: int = 11_000) -> Iterator[int]:
     """Yield ports from blocks of 200, each reserved by binding its first port until the process exits.
 
     The range starts above the ports that browsers block, such as 10080.
@@ -43,13 +43,13 @@ def _ports(first: int = 11_000) -> Iterator[int]:
         with suppress(OSError):
             lock.bind(("127.0.0.1", first))
             yield from range(first + 1, first + 200)
-        yield from _ports(first + 200)
+        yield from _reserve_ports(first + 200)
 
 
-_PORTS = _ports()
+_PORTS = _reserve_ports()
 
 
-def environment(folder: Path, **more: str) -> dict[str, str]:
+def make_environment(folder: Path, **extra_env: str) -> dict[str, str]:
     """Build a minimal environment for the program, which inherits nothing but `PATH`."""
     return {
         "PATH": os.environ["PATH"],
@@ -57,31 +57,33 @@ def environment(folder: Path, **more: str) -> dict[str, str]:
         "TMPDIR": str(folder),
         "PYTHONPATH": str(ROOT),
         "LANG": "C.UTF-8",
-        **more,
+        **extra_env,
     }
 
 
-def started(
-    words: Sequence[str], folder: Path, env: Mapping[str, str], *, out: IO[bytes] | None, err: IO[bytes]
-) -> Started:
+def start_program(
+    arguments: Sequence[str], folder: Path, env: Mapping[str, str], *, out: IO[bytes] | None, err: IO[bytes]
+) -> ForkedProcess:
     """Start the program through the fork server, with an empty stdin."""
     with Path(os.devnull).open("r+b") as devnull:
         streams = (devnull.fileno(), (out or devnull).fileno(), err.fileno())
-        return _loaded().start(words, folder, env, streams)
+        return _get_fork_client().start(arguments, folder, env, streams)
 
 
 @frozen
-class Piped:
+class PipedProcess:
     """A running program and the test's ends of its standard streams."""
 
-    process: Started
+    process: ForkedProcess
     stdin: IO[str]
     stdout: IO[str]
     stderr: IO[str]
 
 
 @contextmanager
-def piped(*words: str | Path, folder: Path, terminal: int | None = None, **more: str) -> Iterator[Piped]:
+def start_piped_program(
+    *arguments: str | Path, folder: Path, terminal: int | None = None, **extra_env: str
+) -> Iterator[PipedProcess]:
     """Start the program with pipes, and kill it on leaving the context if it is still running.
 
     Args:
@@ -97,56 +99,58 @@ def piped(*words: str | Path, folder: Path, terminal: int | None = None, **more:
     )
     child_fds = (child_stdin, child_stdout, child_stderr)
     streams = child_fds if terminal is None else (terminal,) * 3
-    process = _loaded().start([*map(str, words)], folder, environment(folder, **more), streams)
+    process = _get_fork_client().start(
+        [*map(str, arguments)], folder, make_environment(folder, **extra_env), streams
+    )
     for descriptor in child_fds:
         os.close(descriptor)
     open_text = partial(os.fdopen, encoding="utf-8", buffering=1)
     with open_text(stdin_fd, "w") as stdin, open_text(stdout_fd) as stdout, open_text(stderr_fd) as stderr:
         try:
-            yield Piped(process, stdin, stdout, stderr)
+            yield PipedProcess(process, stdin, stdout, stderr)
         finally:
             if process.returncode is None:
                 with suppress(ProcessLookupError):
                     process.kill()
-                process.finish(LONGEST)
+                process.wait_blocking(PROGRAM_TIMEOUT_SECONDS)
 
 
-def share_loaded() -> None:
+def start_shared_fork_server() -> None:
     """Start the fork server that this process and its future workers share."""
     folder = tempfile.TemporaryDirectory(prefix="convenor-")
     address = Path(folder.name, "socket")
     atexit.register(folder.cleanup)
-    atexit.register(serve(address, environment(address.parent)).communicate)
-    os.environ[_SOCKET] = str(address)
+    atexit.register(start_fork_server(address, make_environment(address.parent)).communicate)
+    os.environ[_SOCKET_VARIABLE] = str(address)
 
 
 @cache
-def _loaded() -> Loaded:
-    if _SOCKET not in os.environ:
-        share_loaded()
-    address = Path(os.environ[_SOCKET])
-    return Loaded(address, environment(address.parent))
+def _get_fork_client() -> ForkClient:
+    if _SOCKET_VARIABLE not in os.environ:
+        start_shared_fork_server()
+    address = Path(os.environ[_SOCKET_VARIABLE])
+    return ForkClient(address, make_environment(address.parent))
 
 
-def convenor(
-    *words: str | Path, folder: Path, typed: str | bytes = "", **more: str
+def run_convenor(
+    *args: str | Path, folder: Path, input_text: str | bytes = "", **extra_env: str
 ) -> subprocess.CompletedProcess[str]:
     """Run the program in `folder` until it exits, with `input_text` on its stdin.
 
     Further keyword arguments are environment variables. A real subprocess is used if the fork server cannot
     reproduce the environment.
     """
-    stdin = typed.encode() if isinstance(typed, str) else typed
-    arguments = [str(argument) for argument in words]
-    env = environment(folder, **more)
-    if not _loaded().can_be(env):
+    stdin = input_text.encode() if isinstance(input_text, str) else input_text
+    arguments = [str(argument) for argument in args]
+    env = make_environment(folder, **extra_env)
+    if not _get_fork_client().supports_environment(env):
         completed = subprocess.run(
-            [*WORDS, *arguments],
+            [*PROGRAM_COMMAND, *arguments],
             cwd=folder,
             env=env,
             input=stdin,
             capture_output=True,
-            timeout=LONGEST,
+            timeout=PROGRAM_TIMEOUT_SECONDS,
             check=False,
         )
         return subprocess.CompletedProcess(
@@ -157,26 +161,28 @@ def convenor(
         )
     with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
         child_stdin, stdin_fd = os.pipe()
-        process = _loaded().start(arguments, folder, env, (child_stdin, out.fileno(), err.fileno()))
+        process = _get_fork_client().start(arguments, folder, env, (child_stdin, out.fileno(), err.fileno()))
         os.close(child_stdin)
         with suppress(BrokenPipeError), os.fdopen(stdin_fd, "wb") as pipe:
             pipe.write(stdin)
         try:
-            code = process.finish(LONGEST)
+            code = process.wait_blocking(PROGRAM_TIMEOUT_SECONDS)
         except TimeoutError:
             process.kill()
             raise
         for file in (out, err):
             file.seek(0)
         return subprocess.CompletedProcess(
-            [*WORDS, *arguments], code, out.read().decode("utf-8"), err.read().decode("utf-8")
+            [*PROGRAM_COMMAND, *arguments], code, out.read().decode("utf-8"), err.read().decode("utf-8")
         )
 
 
-def played(conversation: str, folder: Path, *words: str, **more: str) -> list[dict[str, Any]]:
+def run_play_script(script: str, folder: Path, *arguments: str, **extra_env: str) -> list[dict[str, Any]]:
     """Run a script with `convenor play --json`, assert that it succeeds, and return its decoded steps."""
-    start = () if "--start" in words else ("--start", "2026-12-01T09:00Z")
-    completed = convenor("play", "--json", *start, *words, "-", folder=folder, typed=conversation, **more)
+    start = () if "--start" in arguments else ("--start", "2026-12-01T09:00Z")
+    completed = run_convenor(
+        "play", "--json", *start, *arguments, "-", folder=folder, input_text=script, **extra_env
+    )
     assert completed.returncode == 0, completed.stderr
     assert completed.stderr == ""
     return [json.loads(line) for line in completed.stdout.splitlines()]

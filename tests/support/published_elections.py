@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from tests.support.poll_cases import examples
+from tests.support.poll_cases import load_examples
 
-KUBERNETES = examples("places")
+KUBERNETES = load_examples("places")
 
 
-def stored(ballots: str) -> list[tuple[str, int]]:
+def parse_ballots(ballots: str) -> list[tuple[str, int]]:
     """Convert compact ballots to (stored ranking, count) pairs: `2*DJ>K` becomes `("#4=#10>#11", 2)`."""
     rankings = []
     for ballot in ballots.split():

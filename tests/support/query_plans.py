@@ -1,20 +1,22 @@
 """Checks the query plan of each statement that a test runs, so that none scans a growing table."""
 
 from __future__ import annotations
+
 import re
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from types import FrameType
-from typing import Any
-from typing import Final
+from typing import Any, Final
+
 import sqlalchemy as sa
+
 from storage.db.registry import metadata
 
-ADVICE: Final = "give these an index, or a condition that names the group or the person"
-GROWING: Final = metadata.tables.keys() - {"outage", "erasure_secret", "link_code", "link_attempt"}
+FULL_SCAN_ADVICE: Final = "give these an index, or a condition that names the group or the person"
+GROWING_TABLES: Final = metadata.tables.keys() - {"outage", "erasure_secret", "link_code", "link_attempt"}
 """All tables except those whose rows are short-lived."""
-WHOLE: Final = {
+FULL_SCAN_FUNCTIONS: Final = {
     "groups.groups.has_groups": "whether there is any group: one row is read",
     "integrations.recipients.pause_all": "a backup is restored",
     "engine.job_queue._renew_polls_without_key": "as `secret_ballots.list_polls_without_secret`",
@@ -29,7 +31,7 @@ WHOLE: Final = {
     "engine.vault.delete_key": "an account is erased",
 }
 """Functions that may scan a table, each with the reason."""
-RARE: Final = (
+FULL_SCAN_MODULES: Final = (
     "account.contributions",
     "account.erased_accounts",
     "account.erasure",
@@ -47,22 +49,24 @@ RARE: Final = (
 _SEEN: set[str] = set()
 
 
-def is_daily(name: str) -> bool:
+def is_routine_query(name: str) -> bool:
     """Return whether the named storage function runs routinely, and so must not scan a table."""
-    return name not in WHOLE and not any(name.startswith(f"{module}.") for module in RARE)
+    return name not in FULL_SCAN_FUNCTIONS and not any(
+        name.startswith(f"{module}.") for module in FULL_SCAN_MODULES
+    )
 
 
-def scanned_by_sqlite(cursor: Any, sql: str, values: Any) -> set[str]:
+def find_sqlite_scans(cursor: Any, sql: str, values: Any) -> set[str]:
     """Return the growing tables that SQLite scans in full to run the statement."""
     if re.match(r"INSERT [^\n]* VALUES ", sql):  # Its plan has foreign key checks that never run.
         return set()
     plan = cursor.execute(f"EXPLAIN QUERY PLAN {sql}", values).fetchall()
     table_by_alias = {alias: table for table, alias in re.findall(r'(\w+)"? AS "?(\w+)', sql)}
     scanned = [step.split()[1] for *_, step in plan if step.startswith("SCAN")]
-    return {table_by_alias.get(name, name) for name in scanned} & GROWING
+    return {table_by_alias.get(name, name) for name in scanned} & GROWING_TABLES
 
 
-def _asker() -> str:
+def _find_calling_function() -> str:
     """Return the storage function that runs the statement, or "" if a test runs it directly."""
     frame: FrameType | None = sys._getframe()
     while frame is not None:
@@ -75,7 +79,7 @@ def _asker() -> str:
 
 
 @contextmanager
-def watched() -> Iterator[None]:
+def check_query_plans() -> Iterator[None]:
     """Explain each new SQLite statement that runs inside the block.
 
     Raises:
@@ -88,8 +92,8 @@ def watched() -> Iterator[None]:
             return
         _SEEN.add(sql)
         is_query = sql.startswith(("SELECT", "INSERT", "UPDATE", "DELETE"))
-        if is_query and (name := _asker()) and is_daily(name):
-            scans[name] = scans.get(name, set()) | scanned_by_sqlite(
+        if is_query and (name := _find_calling_function()) and is_routine_query(name):
+            scans[name] = scans.get(name, set()) | find_sqlite_scans(
                 cursor, sql, values[0] if many else values
             )
 
@@ -99,4 +103,4 @@ def watched() -> Iterator[None]:
     finally:
         sa.event.remove(sa.Engine, "before_cursor_execute", explain)
     found = {name: tables for name, tables in scans.items() if tables}
-    assert not found, f"{ADVICE}: {found}"
+    assert not found, f"{FULL_SCAN_ADVICE}: {found}"

@@ -54,7 +54,7 @@ from bot.framework.params import (
 )
 from bot.framework.registry import Registry
 from bot.frozen import frozen
-from bot.i18n import Code, Text, verbatim
+from bot.i18n import Code, Text, verbatim_text
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
 from bot.jobs.scheduler import Scheduler
 from bot.models.interactions import FieldType, Form, MessageContent, Reply, Suggestion, UserGroup, UserLocale
@@ -63,21 +63,21 @@ from bot.ports import Clock, Gateway
 from bot.system import generate_key
 from storage import audit
 from storage.db.database import Database
-from storage.db.short_ids import NUMBER, next_number
+from storage.db.short_ids import SHORT_ID_COUNTER, allocate_number
 from storage.db.store import Store
 from storage.engine import outbox
-from storage.engine.job_queue import StoredJobs
+from storage.engine.job_queue import DatabaseJobQueue
 from storage.groups import groups
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-TCall = CommandContext[UnitOfWork]
-CUP = "C"
-LATE = timedelta(minutes=10)
+TeaContext = CommandContext[UnitOfWork]
+CUP_ID_PREFIX = "C"
+RATTLE_GRACE_TIME = timedelta(minutes=10)
 """The job "tea rattle" is skipped if it is later than this."""
 
 
-class Sort(StrEnum):
+class TeaVariety(StrEnum):
     """The choices of a `ChoiceParam`."""
 
     GREEN = "green"
@@ -98,7 +98,7 @@ class Cup:
         return f"cup{self.group_id}x{self.number}"
 
 
-def _say(text: Text, *buttons: Button) -> Reply:
+def _make_reply(text: Text, *buttons: Button) -> Reply:
     blocks: list[Block] = [Paragraph(text)]
     if buttons:
         blocks.append(ButtonRow(buttons))
@@ -108,7 +108,7 @@ def _say(text: Text, *buttons: Button) -> Reply:
 # Groups and memberships
 
 
-class House(Command):
+class CreateHouse(Command):
     path = "tea house"
     description = Text("Found a tea house in this channel")
     permission = Permission.ANYONE
@@ -116,18 +116,20 @@ class House(Command):
     name: Annotated[str, TextParam(description=Text("its name"), bare=True)]
 
 
-def found_house(ctx: TCall, command: House) -> Reply:
+def create_house(ctx: TeaContext, command: CreateHouse) -> Reply:
     """Create a group in this channel, with the caller as its coordinator."""
     tx, now = ctx.tx, ctx.now
-    person_id = tx.person_of(ctx.account, ctx.request.known.name, now)
-    group_id = groups.create(tx, ctx.generate_key(), command.name, "UTC", "en", now)
-    groups.add_channel(tx, group_id, str(ctx.request.channel.home), now)
-    memberships.add_membership(tx, group_id, person_id, 1, ctx.request.known.name, Role.COORDINATOR, now)
-    audit.append_entry(tx, group_id, "tea.founded", now, by=1)
-    return _say(Text("{name} is open.", name=command.name))
+    person_id = tx.get_or_create_person(ctx.account, ctx.request.platform_info.name, now)
+    group_id = groups.create_group(tx, ctx.generate_key(), command.name, "UTC", "en", now)
+    groups.add_channel(tx, group_id, str(ctx.request.channel.without_thread), now)
+    memberships.add_membership(
+        tx, group_id, person_id, 1, ctx.request.platform_info.name, Role.COORDINATOR, now
+    )
+    audit.append_entry(tx, group_id, "tea.founded", now, actor=1)
+    return _make_reply(Text("{name} is open.", name=command.name))
 
 
-class Sit(Command):
+class JoinHouse(Command):
     path = "tea sit"
     description = Text("Take a seat of any role")
     permission = Permission.ANYONE
@@ -135,24 +137,24 @@ class Sit(Command):
     pending: Annotated[bool, BoolParam(description=Text("whether it waits to be confirmed"))] = False
 
 
-def sit(ctx: TCall, command: Sit) -> Reply:
+def join_house(ctx: TeaContext, command: JoinHouse) -> Reply:
     """Add the caller to the group with the role that they choose."""
-    person_id = ctx.tx.person_of(ctx.account, ctx.request.known.name, ctx.now)
-    participant = memberships.next_number(ctx.tx, ctx.group.id)
+    person_id = ctx.tx.get_or_create_person(ctx.account, ctx.request.platform_info.name, ctx.now)
+    participant = memberships.get_next_number(ctx.tx, ctx.group.id)
     memberships.add_membership(
         ctx.tx,
         ctx.group.id,
         person_id,
         participant,
-        ctx.request.known.name,
+        ctx.request.platform_info.name,
         command.role,
         ctx.now,
         pending=command.pending,
     )
     audit.append_entry(
-        ctx.tx, ctx.group.id, "tea.seated", ctx.now, by=participant, facts={"role": command.role}
+        ctx.tx, ctx.group.id, "tea.seated", ctx.now, actor=participant, facts={"role": command.role}
     )
-    return _say(Text("Welcome."))
+    return _make_reply(Text("Welcome."))
 
 
 # One command for each permission
@@ -188,7 +190,7 @@ class Shut(Command):
     permission = Permission.COORDINATOR
 
 
-def done(ctx: TCall, command: Command) -> Reply:
+def log_command(ctx: TeaContext, command: Command) -> Reply:
     """Write an audit entry unless the command is read-only, and confirm it."""
     if not type(command).read_only:
         membership = ctx.membership_or_none
@@ -197,15 +199,15 @@ def done(ctx: TCall, command: Command) -> Reply:
             ctx.group.id,
             type(command).path.replace(" ", "."),
             ctx.now,
-            by=membership.number if membership else None,
+            actor=membership.number if membership else None,
         )
-    return _say(Text("Done: {path}", path=Code(type(command).path)))
+    return _make_reply(Text("Done: {path}", path=Code(type(command).path)))
 
 
 # Cups
 
 
-class Draw(Command):
+class TakeCup(Command):
     path = "tea cup"
     aliases = ("tea fetch", "fetch one")
     description = Text("Take a cup: the next number")
@@ -214,9 +216,9 @@ class Draw(Command):
     reason: Annotated[str, LongTextParam(description=Text("why, personally"))] = ""
 
 
-def draw_cup(ctx: TCall, command: Draw) -> Reply:
+def take_cup(ctx: TeaContext, command: TakeCup) -> Reply:
     """Create the next cup, and post or refresh the shelf card in every channel."""
-    number = next_number(ctx.tx, ctx.group.id, CUP)
+    number = allocate_number(ctx.tx, ctx.group.id, CUP_ID_PREFIX)
     cup = Cup(ctx.group.id, number)
     personal = {"reason": (ctx.generate_key(), command.reason)} if command.reason else None
     audit.append_entry(
@@ -224,7 +226,7 @@ def draw_cup(ctx: TCall, command: Draw) -> Reply:
         ctx.group.id,
         "tea.cup",
         ctx.now,
-        by=ctx.membership.number,
+        actor=ctx.membership.number,
         subject=f"C-{number}",
         facts={"note": command.note},
         personal=personal,
@@ -234,51 +236,52 @@ def draw_cup(ctx: TCall, command: Draw) -> Reply:
     outbox.refresh_cards(ctx.tx, "tea shelf", str(ctx.group.id))
     # Anyone may click this button, so it names the group by id and the cup by key.
     button = Button(Text("Drink"), "tea drink", (("group", str(ctx.group.id)), ("cup", cup.key)))
-    return _say(Text("Here is {cup}.", cup=Code(f"C-{number}")), button)
+    return _make_reply(Text("Here is {cup}.", cup=Code(f"C-{number}")), button)
 
 
-_CUPS = sa.select(NUMBER.c.last).where(
-    NUMBER.c.group_id == sa.bindparam("group", type_=sa.Integer), NUMBER.c.kind == CUP
+_COUNT_CUPS = sa.select(SHORT_ID_COUNTER.c.last_number).where(
+    SHORT_ID_COUNTER.c.group_id == sa.bindparam("group", type_=sa.Integer),
+    SHORT_ID_COUNTER.c.kind == CUP_ID_PREFIX,
 )
 
 
-def cups(tx: UnitOfWork, group_id: int) -> int:
+def count_cups(tx: UnitOfWork, group_id: int) -> int:
     """Count a group's cups."""
-    return tx.scalars(_CUPS, {"group": group_id}).first() or 0
+    return tx.scalars(_COUNT_CUPS, {"group": group_id}).first() or 0
 
 
-def find_cup(ctx: TCall, typed: str, by_key: bool) -> Cup:
+def get_cup(ctx: TeaContext, text: str, is_key: bool) -> Cup:
     """Return the cup with a short id or a key.
 
     Raises:
         CommandError: The group has no such cup.
     """
-    if by_key:
-        group, _, number = typed.removeprefix("cup").partition("x")
+    if is_key:
+        group, _, number = text.removeprefix("cup").partition("x")
         cup = Cup(int(group), int(number)) if group.isdecimal() and number.isdecimal() else None
         if cup is not None and ctx.group_or_none is None:
             people.lock_group(ctx.tx, cup.group_id)
         elif cup is not None and cup.group_id != ctx.group.id:
             cup = None
     else:
-        digits = typed.casefold().removeprefix("c-")
+        digits = text.casefold().removeprefix("c-")
         cup = Cup(ctx.group.id, int(digits)) if digits.isdecimal() and len(digits) < 9 else None
-    if cup is None or not 0 < cup.number <= cups(ctx.tx, cup.group_id):
-        raise not_found(Text("There is no cup {typed} here.", typed=typed))
+    if cup is None or not 0 < cup.number <= count_cups(ctx.tx, cup.group_id):
+        raise not_found(Text("There is no cup {typed} here.", typed=text))
     return cup
 
 
-def suggest_cups(ctx: TCall, typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_cups(ctx: TeaContext, text: str, is_suitable: SuggestionFilter) -> Sequence[Suggestion]:
     """Suggest every cup that passes the filter, whatever was typed."""
-    numbers = range(1, cups(ctx.tx, ctx.group.id) + 1)
+    numbers = range(1, count_cups(ctx.tx, ctx.group.id) + 1)
     return [
         Suggestion(f"C-{number}", Text("cup {number}", number=number))
         for number in numbers
-        if suits(Cup(ctx.group.id, number))
+        if is_suitable(Cup(ctx.group.id, number))
     ]
 
 
-class Drink(Command):
+class DrinkCup(Command):
     path = "tea drink"
     description = Text("Drink a cup")
     form = FormSpec(fields=("reason",))
@@ -286,39 +289,39 @@ class Drink(Command):
     reason: Annotated[str, LongTextParam(description=Text("why"))] = ""
 
 
-def drink(ctx: TCall, command: Drink) -> Reply:
+def drink_cup(ctx: TeaContext, command: DrinkCup) -> Reply:
     """Log that the caller drank a cup."""
     audit.append_entry(
         ctx.tx,
         ctx.group.id,
         "tea.drunk",
         ctx.now,
-        by=ctx.membership.number,
+        actor=ctx.membership.number,
         subject=f"C-{command.cup.number}",
     )
-    return _say(Text("Drunk: {cup}", cup=Code(f"C-{command.cup.number}")))
+    return _make_reply(Text("Drunk: {cup}", cup=Code(f"C-{command.cup.number}")))
 
 
-class Recommend(Command):
+class RecommendCup(Command):
     path = "tea recommend"
     description = Text("Recommend a cup to somebody: both have to be typed")
     cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
     words: Annotated[str, LongTextParam(description=Text("what you say about it"))]
     secret: Annotated[
-        str, TextParam(description=Text("what nobody may read before it is accepted"), keep=False)
+        str, TextParam(description=Text("what nobody may read before it is accepted"), save_in_draft=False)
     ] = ""
 
 
-def recommend(ctx: TCall, command: Recommend) -> Reply:
+def recommend_cup(ctx: TeaContext, command: RecommendCup) -> Reply:
     """Log a recommendation, and repeat its text."""
-    audit.append_entry(ctx.tx, ctx.group.id, "tea.recommended", ctx.now, by=ctx.membership.number)
-    return _say(Text("C-{number}: {words}", number=command.cup.number, words=command.words))
+    audit.append_entry(ctx.tx, ctx.group.id, "tea.recommended", ctx.now, actor=ctx.membership.number)
+    return _make_reply(Text("C-{number}: {words}", number=command.cup.number, words=command.words))
 
 
 # Confirmations and undo
 
 
-class Break(Command):
+class BreakCup(Command):
     path = "tea break"
     description = Text("Break a cup")
     form = FormSpec(Text("Break it"))
@@ -327,7 +330,7 @@ class Break(Command):
     reason: Annotated[str, LongTextParam(description=Text("why"))]
 
 
-class Demolish(Command):
+class DemolishHouse(Command):
     path = "tea demolish"
     description = Text("Pull the house down")
     permission = Permission.COORDINATOR
@@ -335,21 +338,21 @@ class Demolish(Command):
     walls: Annotated[int, IntParam(description=Text("how many walls"), min_value=1, max_value=4)] = 4
 
 
-class Warm(Command):
+class WarmCup(Command):
     path = "tea warm"
     description = Text("Warm a cup up")
     title = Text("Warm up")
     cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
 
 
-class Cool(Command):
+class CoolCup(Command):
     path = "tea cool"
     description = Text("Let a cup go cold")
     confirm = Confirm(Text("Nobody likes cold tea."))
     cup: Annotated[Cup, EntityParam("cup", description=Text("which"))]
 
 
-def change_cup(ctx: TCall, command: Break | Warm | Cool) -> Reply:
+def change_cup(ctx: TeaContext, command: BreakCup | WarmCup | CoolCup) -> Reply:
     """Log a change to a cup. The reply to warming it has **Undo** and **Break** buttons."""
     path, cup = type(command).path, command.cup
     audit.append_entry(
@@ -357,33 +360,37 @@ def change_cup(ctx: TCall, command: Break | Warm | Cool) -> Reply:
         ctx.group.id,
         path.replace(" ", "."),
         ctx.now,
-        by=ctx.membership.number,
+        actor=ctx.membership.number,
         subject=f"C-{cup.number}",
     )
     text = Text("C-{number}: {path}", number=cup.number, path=Code(path))
-    if not isinstance(command, Warm):
-        return _say(text)
+    if not isinstance(command, WarmCup):
+        return _make_reply(text)
     values = (("group", str(cup.group_id)), ("cup", cup.key))
-    return _say(text, *make_inverse_buttons("tea cool", *values), Button(Text("Break"), "tea break", values))
+    return _make_reply(
+        text, *make_inverse_buttons("tea cool", *values), Button(Text("Break"), "tea break", values)
+    )
 
 
 # Every parameter type
 
 
-def _even(typed: str) -> int:
-    if int(typed) % 2:
-        raise ValueError(typed)
-    return int(typed)
+def _parse_even_number(text: str) -> int:
+    if int(text) % 2:
+        raise ValueError(text)
+    return int(text)
 
 
-class Brew(Command):
+class BrewTea(Command):
     path = "tea brew"
     description = Text("Brew, as you like it")
     example = '/tea brew 2 "Morning tea" sort:green'
     form = FormSpec(fields=("sort",))
     strength: Annotated[int, IntParam(description=Text("how strong"), min_value=1, max_value=5)]
     title_: Annotated[str, TextParam(description=Text("what it is called"), max_length=40)]
-    sort: Annotated[Sort, ChoiceParam(description=Text("which sort"), choices=Sort)] = Sort.BLACK
+    sort: Annotated[TeaVariety, ChoiceParam(description=Text("which sort"), choices=TeaVariety)] = (
+        TeaVariety.BLACK
+    )
     milk: Annotated[bool, BoolParam(description=Text("with milk"))] = False
     sides: Annotated[
         tuple[str, ...], ListParam(description=Text("what goes with it"), max_items=3, max_length=10)
@@ -391,12 +398,15 @@ class Brew(Command):
     until: Annotated[datetime | None, DateTimeParam(description=Text("until when"))] = None
     with_: Annotated[PersonRef | None, PersonParam(description=Text("with whom"))] = None
     spoons: Annotated[
-        int, CustomParam(description=Text("of sugar"), parse=_even, hint=Text("Write an even number."))
+        int,
+        CustomParam(
+            description=Text("of sugar"), parse=_parse_even_number, hint=Text("Write an even number.")
+        ),
     ] = 0
     notes: Annotated[str, LongTextParam(description=Text("more"), max_length=60)] = ""
 
 
-def brew(ctx: TCall, command: Brew) -> Reply:
+def brew_tea(ctx: TeaContext, command: BrewTea) -> Reply:
     """Log the command, and reply with its parsed arguments."""
     sides = ", ".join(command.sides)
     audit.append_entry(
@@ -404,10 +414,10 @@ def brew(ctx: TCall, command: Brew) -> Reply:
         ctx.group.id,
         "tea.brewed",
         ctx.now,
-        by=ctx.membership.number,
+        actor=ctx.membership.number,
         facts={"title": command.title_, "sort": command.sort, "sides": list(command.sides)},
     )
-    return _say(
+    return _make_reply(
         Text(
             "{title} · {strength} · {sort} · {milk} · {sides} · {spoons} · {who} · {notes}",
             title=command.title_,
@@ -434,10 +444,10 @@ class Weekday(StrEnum):
     THURSDAY = "thursday"
 
 
-_options = Text("Options")
+_OPTIONS_LABEL = Text("Options")
 
 
-class Invite(Command):
+class InviteGuests(Command):
     """A command whose form has text, date, people and checkbox fields."""
 
     path = "tea invite"
@@ -456,23 +466,26 @@ class Invite(Command):
     ] = None
     letter: Annotated[str, LongTextParam(description=Text("what you write"), label=Text("Letter"))] = ""
     sealed: Annotated[
-        bool, BoolParam(description=Text("is it sealed?"), label=_options, tick=Text("Sealed"))
+        bool,
+        BoolParam(description=Text("is it sealed?"), label=_OPTIONS_LABEL, checkbox_label=Text("Sealed")),
     ] = False
     outdoors: Annotated[
-        bool, BoolParam(description=Text("outdoors?"), label=_options, tick=Text("Outdoors"))
+        bool, BoolParam(description=Text("outdoors?"), label=_OPTIONS_LABEL, checkbox_label=Text("Outdoors"))
     ] = True
 
 
-def invite(ctx: TCall, command: Invite) -> Reply:
+def invite_guests(ctx: TeaContext, command: InviteGuests) -> Reply:
     """Reply with the parsed arguments."""
     invited = command.guests
     guests = [
         guest.name for guest in (invited if isinstance(invited, tuple) else (invited,)) if guest is not None
     ]
-    return _told(command.occasion, guests, command.starts, command.letter, command.sealed, command.outdoors)
+    return _echo_values(
+        command.occasion, guests, command.starts, command.letter, command.sealed, command.outdoors
+    )
 
 
-class Serve(Command):
+class ServeTea(Command):
     """A command whose form has choice fields."""
 
     path = "tea serve"
@@ -481,84 +494,90 @@ class Serve(Command):
     who: Annotated[PersonRef, PersonParam(description=Text("whom"), label=Text("Whom?"))]
     cup: Annotated[Cup, EntityParam("cup", description=Text("which cup"), label=Text("Cup"))]
     sort: Annotated[
-        Sort,
+        TeaVariety,
         ChoiceParam(
             description=Text("which sort"),
             label=Text("Sort"),
-            choices=Sort,
+            choices=TeaVariety,
             labels=(
-                (Sort.GREEN, Text("Green tea")),
-                (Sort.BLACK, Text("Black tea")),
-                (Sort.EARL_GREY, Text("Earl Grey")),
+                (TeaVariety.GREEN, Text("Green tea")),
+                (TeaVariety.BLACK, Text("Black tea")),
+                (TeaVariety.EARL_GREY, Text("Earl Grey")),
             ),
-            notes=((Sort.GREEN, Text("Good in the morning.")),),
+            notes=((TeaVariety.GREEN, Text("Good in the morning.")),),
         ),
-    ] = Sort.BLACK
+    ] = TeaVariety.BLACK
     days: Annotated[
         tuple[Weekday, ...],
         ChoiceParam(description=Text("on which days"), label=Text("Days"), choices=Weekday, multiple=True),
     ] = ()
     until: Annotated[
-        datetime | None, DateTimeParam(description=Text("the last day"), label=Text("Until"), day=True)
+        datetime | None, DateTimeParam(description=Text("the last day"), label=Text("Until"), date_only=True)
     ] = None
     form = FormSpec(fields=("sort", "days", "until"))
 
 
-def serve(ctx: TCall, command: Serve) -> Reply:
+def serve_tea(ctx: TeaContext, command: ServeTea) -> Reply:
     """Reply with the parsed arguments."""
     days = [day.value for day in command.days]
-    return _told(command.who.name, command.cup.number, command.sort.value, days, command.until)
+    return _echo_values(command.who.name, command.cup.number, command.sort.value, days, command.until)
 
 
-class Rank(Command):
+class RankTeas(Command):
     """A command with a customised form, which has one menu for each rank."""
 
     path = "tea rank"
     description = Text("Put the sorts of tea in order")
     order: Annotated[
-        tuple[Sort, ...], ChoiceParam(description=Text("the best first"), choices=Sort, multiple=True)
+        tuple[TeaVariety, ...],
+        ChoiceParam(description=Text("the best first"), choices=TeaVariety, multiple=True),
     ]
 
 
-def rank(ctx: TCall, command: Rank) -> Reply:
+def rank_teas(ctx: TeaContext, command: RankTeas) -> Reply:
     """Reply with the parsed ranking."""
-    return _told([sort.value for sort in command.order])
+    return _echo_values([sort.value for sort in command.order])
 
 
-def places(ctx: TCall, known: Mapping[str, Any], form: Form) -> Form:
+def customize_ranking_form(ctx: TeaContext, values: Mapping[str, Any], form: Form) -> Form:
     """Replace the form's multiple choice with one menu for each rank."""
     (menu,) = form.fields
-    current = (*known.get("order", ()), "", "", "")
+    current = (*values.get("order", ()), "", "", "")
     fields = tuple(
         replace(
-            menu, name=f"order {number}", label=label, input=FieldType.MENU, value=value, required=number == 1
+            menu,
+            name=f"order {number}",
+            label=label,
+            field_type=FieldType.SELECT,
+            value=value,
+            required=number == 1,
         )
-        for number, (label, value) in enumerate(zip(_PLACES, current, strict=False), 1)
+        for number, (label, value) in enumerate(zip(_RANK_LABELS, current, strict=False), 1)
     )
-    return replace(form, title=Text("Rank teas"), question=Text("Which tea is best?"), fields=fields)
+    return replace(form, title=Text("Rank teas"), subtitle=Text("Which tea is best?"), fields=fields)
 
 
-_PLACES = (Text("First choice"), Text("Second choice"), Text("Third choice"))
+_RANK_LABELS = (Text("First choice"), Text("Second choice"), Text("Third choice"))
 
 
-def _told(*values: object) -> Reply:
-    return _say(verbatim(" · ".join(str(value) for value in values)))
+def _echo_values(*values: object) -> Reply:
+    return _make_reply(verbatim_text(" · ".join(str(value) for value in values)))
 
 
 # Errors
 
 
-class Spill(Command):
+class SpillTea(Command):
     path = "tea spill"
     description = Text("Break something")
     how: Annotated[str, TextParam(description=Text("fault, late-fault, refuse or late-refuse"))]
 
 
-def spill(ctx: TCall, command: Spill) -> Reply:
+def spill_tea(ctx: TeaContext, command: SpillTea) -> Reply:
     """Raise a `CommandError` or an unexpected exception, before or after writing."""
     if command.how.startswith("late"):
-        next_number(ctx.tx, ctx.group.id, CUP)
-        audit.append_entry(ctx.tx, ctx.group.id, "tea.spilt", ctx.now, by=ctx.membership.number)
+        allocate_number(ctx.tx, ctx.group.id, CUP_ID_PREFIX)
+        audit.append_entry(ctx.tx, ctx.group.id, "tea.spilt", ctx.now, actor=ctx.membership.number)
     if command.how.endswith("refuse"):
         raise CommandError(Text("Mind the carpet."))
     raise ZeroDivisionError("the handle came off")
@@ -567,7 +586,7 @@ def spill(ctx: TCall, command: Spill) -> Reply:
 # Jobs and messages
 
 
-class Boil(Command):
+class BoilKettle(Command):
     path = "tea boil"
     description = Text("Put the kettle on for a cup")
     cup: Annotated[Cup, EntityParam("cup", description=Text("for which"))]
@@ -575,27 +594,32 @@ class Boil(Command):
     kind: Annotated[str, TextParam(description=Text("tea whistle, tea rattle or tea burst"))] = "tea whistle"
 
 
-def boil(ctx: TCall, command: Boil) -> Reply:
+def boil_kettle(ctx: TeaContext, command: BoilKettle) -> Reply:
     """Schedule a job of the given kind for a cup."""
     outbox.schedule_job(ctx.tx, command.kind, command.cup.key, command.whistles)
-    return _say(Text("The kettle is on."))
+    return _make_reply(Text("The kettle is on."))
 
 
-def whistle(ctx: TCall, cup: Cup) -> None:
+def announce_whistle(ctx: TeaContext, cup: Cup) -> None:
     """Log the job under its kind, and announce it in every channel."""
     audit.append_entry(
-        ctx.tx, cup.group_id, ctx.request.path.replace(" ", "."), ctx.now, by=None, subject=f"C-{cup.number}"
+        ctx.tx,
+        cup.group_id,
+        ctx.request.path.replace(" ", "."),
+        ctx.now,
+        actor=None,
+        subject=f"C-{cup.number}",
     )
     for address in groups.list_channel_addresses(ctx.tx, cup.group_id):
         outbox.enqueue_message(ctx.tx, "tea call", cup.key, address, ctx.now)
 
 
-def burst(ctx: TCall, cup: Cup) -> None:
+def fail_job(ctx: TeaContext, cup: Cup) -> None:
     """Raise an unexpected exception."""
     raise ZeroDivisionError("steam")
 
 
-class Shout(Command):
+class SendMessage(Command):
     path = "tea shout"
     description = Text("Call something out, to a channel or a person")
     permission = Permission.ANYONE
@@ -605,67 +629,69 @@ class Shout(Command):
     address: Annotated[str, TextParam(description=Text("where"))]
 
 
-def shout(ctx: TCall, command: Shout) -> Reply:
+def send_message(ctx: TeaContext, command: SendMessage) -> Reply:
     """Queue a message with the given kind, subject and address."""
     outbox.enqueue_message(ctx.tx, command.kind, command.subject, command.address, ctx.now)
-    return _say(Text("Called."))
+    return _make_reply(Text("Called."))
 
 
-def shelf(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_shelf(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the card that shows a group's number of cups."""
-    number = cups(context.tx, int(context.subject))
+    number = count_cups(context.tx, int(context.subject))
     return MessageContent((Paragraph(Text("Cups on the shelf: {number}", number=number)),), UserLocale())
 
 
-def called(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_call(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a message that repeats its subject. The subject "nothing" drops it, and "broken" raises."""
     if context.subject == "nothing":
         return None
     if context.subject == "broken":
         raise ZeroDivisionError("the megaphone")
     return MessageContent(
-        (Paragraph(Text("Tea! {subject}", subject=verbatim(context.subject))),), UserLocale()
+        (Paragraph(Text("Tea! {subject}", subject=verbatim_text(context.subject))),), UserLocale()
     )
 
 
-def toast(context: MessageContext[UnitOfWork]) -> MessageContent:
+def render_toast(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render a reply to the shelf card in the same channel."""
     card = outbox.find_posted_card(context.tx, "tea shelf", context.subject, context.address)
-    return MessageContent((Paragraph(Text("Cheers!")),), UserLocale(), push=Text("To all cups"), answers=card)
+    return MessageContent(
+        (Paragraph(Text("Cheers!")),), UserLocale(), notification_text=Text("To all cups"), reply_to=card
+    )
 
 
 feature = Feature[UnitOfWork](
     name="tea",
     description=Text("Tea"),
     commands=(
-        Handler(House, found_house),
-        Handler(Sit, sit),
-        *(Handler(command, done) for command in (Hello, Watch, Sip, Pour, Shut)),
-        Handler(Draw, draw_cup),
-        Handler(Drink, drink),
-        Handler(Recommend, recommend),
-        *(Handler(command, change_cup) for command in (Break, Warm, Cool)),
-        Handler(Demolish, done),
-        Handler(Brew, brew),
-        Handler(Invite, invite),
-        Handler(Serve, serve),
-        Handler(Rank, rank, customize_form=places),
-        Handler(Spill, spill),
-        Handler(Boil, boil),
-        Handler(Shout, shout),
+        Handler(CreateHouse, create_house),
+        Handler(JoinHouse, join_house),
+        *(Handler(command, log_command) for command in (Hello, Watch, Sip, Pour, Shut)),
+        Handler(TakeCup, take_cup),
+        Handler(DrinkCup, drink_cup),
+        Handler(RecommendCup, recommend_cup),
+        *(Handler(command, change_cup) for command in (BreakCup, WarmCup, CoolCup)),
+        Handler(DemolishHouse, log_command),
+        Handler(BrewTea, brew_tea),
+        Handler(InviteGuests, invite_guests),
+        Handler(ServeTea, serve_tea),
+        Handler(RankTeas, rank_teas, customize_form=customize_ranking_form),
+        Handler(SpillTea, spill_tea),
+        Handler(BoilKettle, boil_kettle),
+        Handler(SendMessage, send_message),
     ),
     jobs=(
-        Job("tea whistle", "cup", whistle),
-        Job("tea rattle", "cup", whistle, misfire_grace_time=LATE),
-        Job("tea burst", "cup", burst),
+        Job("tea whistle", "cup", announce_whistle),
+        Job("tea rattle", "cup", announce_whistle, misfire_grace_time=RATTLE_GRACE_TIME),
+        Job("tea burst", "cup", fail_job),
     ),
-    entities=(Lookup("cup", find_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
+    entities=(Lookup("cup", get_cup, suggest_cups, lambda cup: f"C-{cup.number}", "C"),),
     messages=(
-        MessageType("tea shelf", shelf),
-        MessageType("tea call", called),
-        MessageType("tea toast", toast),
-        MessageType("tea rumour", called, UncertainDeliveryPolicy.REPEAT),
-        MessageType("tea secret", called, UncertainDeliveryPolicy.PARK),
+        MessageType("tea shelf", render_shelf),
+        MessageType("tea call", render_call),
+        MessageType("tea toast", render_toast),
+        MessageType("tea rumour", render_call, UncertainDeliveryPolicy.REPEAT),
+        MessageType("tea secret", render_call, UncertainDeliveryPolicy.DEAD_LETTER),
     ),
 )
 REGISTRY = Registry((feature,))
@@ -682,7 +708,7 @@ class TeaRoom:
     store: Store
     engine: Engine[UnitOfWork]
     scheduler: Scheduler[UnitOfWork]
-    jobs: StoredJobs
+    jobs: DatabaseJobQueue
     dispatcher: OutboxDispatcher[UnitOfWork]
     clock: Clock
     registry: Registry[UnitOfWork] = field(default_factory=lambda: REGISTRY)
@@ -695,38 +721,38 @@ class TeaRoom:
         """Stop the scheduler and release the database."""
         await self.scheduler.stop()
         self.store.close()
-        self.database.release()
+        self.database.release_lock()
 
 
-def build(
+def make_tea_room(
     url: str,
     gateways: Mapping[str, Gateway],
     clock: Clock,
     *,
-    card_rest: timedelta = timedelta(0),
+    card_edit_interval: timedelta = timedelta(0),
     registry: Registry[UnitOfWork] = REGISTRY,
 ) -> TeaRoom:
     """Open and prepare the database at `url`, and assemble the application around it."""
     database = Database(url)
-    database.take()
-    database.prepare()
+    database.acquire_lock()
+    database.ensure_schema()
     store = Store(database, load_capabilities())
-    jobs = StoredJobs(store)
+    jobs = DatabaseJobQueue(store)
     engine = Engine(registry, store, clock, generate_key)
-    dispatcher = OutboxDispatcher(registry, store, jobs, gateways, clock, card_rest)
+    dispatcher = OutboxDispatcher(registry, store, jobs, gateways, clock, card_edit_interval)
     scheduler = Scheduler(engine, dispatcher, jobs, clock)
     return TeaRoom(database, store, engine, scheduler, jobs, dispatcher, clock, registry)
 
 
-def channel(name: str = "main") -> ChannelRef:
+def make_channel(name: str = "main") -> ChannelRef:
     """Return a console channel with the given name."""
     return ChannelRef("console", "local", name)
 
 
-def timers_due(tx: UnitOfWork, kind: str, subject: str) -> list[Any]:
+def list_job_due_times(tx: UnitOfWork, kind: str, subject: str) -> list[Any]:
     """List the due times of the scheduled jobs with a kind and subject, earliest first."""
-    matching = sa.select(outbox.TIMER.c.due_at).where(
-        outbox.TIMER.c.kind == kind, outbox.TIMER.c.subject == subject
+    matching = sa.select(outbox.JOB.c.due_at).where(
+        outbox.JOB.c.kind == kind, outbox.JOB.c.subject == subject
     )
-    query = matching.order_by(outbox.TIMER.c.due_at)
+    query = matching.order_by(outbox.JOB.c.due_at)
     return list(tx.scalars(query))

@@ -11,7 +11,11 @@ from bot.i18n import Bold, DueDate, RelativeTime, ShortDay, Text
 from tests.support.harness import START
 
 GROUP = "WSIS Follow-up"
-LATE, SOON, MONDAY = START - timedelta(days=4), START + timedelta(days=1, hours=3), START + timedelta(days=6)
+OVERDUE_AT, SOON, MONDAY = (
+    START - timedelta(days=4),
+    START + timedelta(days=1, hours=3),
+    START + timedelta(days=6),
+)
 VALUES: dict[str, Any] = {
     "question": "Send the draft report to the board?",
     "text2": "Book the room in Nairobi",
@@ -22,7 +26,7 @@ VALUES: dict[str, Any] = {
 }
 
 
-def buttons(path: str, key: str, *labels: str) -> tuple[Button, ...]:
+def make_buttons(path: str, key: str, *labels: str) -> tuple[Button, ...]:
     """Build a button for each label, all running one command on one entity."""
     return tuple(
         Button(Text("{label}", label=label), path, (("group", "1"), ("thing", key))) for label in labels
@@ -31,19 +35,19 @@ def buttons(path: str, key: str, *labels: str) -> tuple[Button, ...]:
 
 POLL = InboxItem(
     Text("{question} Closes {soon}.", question=Bold(VALUES["question"]), soon=RelativeTime(SOON)),
-    buttons("poll vote", "p", "Yes", "No", "Abstain"),
-    due=SOON,
+    make_buttons("poll vote", "p", "Yes", "No", "Abstain"),
+    due_at=SOON,
     page="P-1",
 )
 ACTION = InboxItem(
-    Text("{action} was due {late}.", action=Bold(VALUES["text2"]), late=DueDate(LATE)),
-    buttons("action done", "a", "Mark as done", "More time"),
-    due=LATE,
+    Text("{action} was due {late}.", action=Bold(VALUES["text2"]), late=DueDate(OVERDUE_AT)),
+    make_buttons("action done", "a", "Mark as done", "More time"),
+    due_at=OVERDUE_AT,
     page="A-1",
 )
 TURN = InboxItem(
     Text("{text}", text=Bold(Text("Can you facilitate from {day}?", day=ShortDay(MONDAY)))),
-    buttons("rota confirm", "t", "Yes, I can", "No, ask the next"),
-    due=MONDAY,
+    make_buttons("rota confirm", "t", "Yes, I can", "No, ask the next"),
+    due_at=MONDAY,
     page="T-1",
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from adapters.console.simulation import account
+from adapters.console.simulation import make_console_account
 from bot.models.interactions import UserGroup
 
 OPENSLIDES = """\ufeff"title","first_name","last_name","email","member_number","structure_level","groups","number",\
@@ -20,7 +20,7 @@ leaves early"
 """
 
 
-def civil(*names: str, left_out: Sequence[str] = (), unsure: int = 0) -> UserGroup:
+def make_civil_user_group(*names: str, left_out: Sequence[str] = (), unsure: int = 0) -> UserGroup:
     """Build the platform user group `@civil` with the given members."""
-    accounts = {account(name): name for name in names}
-    return UserGroup(name="@civil", accounts=accounts, left_out=tuple(left_out), unsure=unsure)
+    accounts = {make_console_account(name): name for name in names}
+    return UserGroup(name="@civil", accounts=accounts, excluded_names=tuple(left_out), unknown_count=unsure)

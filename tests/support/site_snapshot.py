@@ -15,59 +15,59 @@ from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 from yarl import URL
 
 from tests.support.harness import Actor
-from tests.support.site import Site, Visitor
-from tests.support.snapshot import Snapshot, is_untouched
+from tests.support.site import Site, WebClient
+from tests.support.snapshot import WorldSnapshot, is_untouched
 
 P = ParamSpec("P")
 R = TypeVar("R")
-SetUp = Callable[Concatenate[Site, P], Awaitable[R]]
+SiteSetup = Callable[Concatenate[Site, P], Awaitable[R]]
 
 
-def played_once(set_up: SetUp[P, R]) -> SetUp[P, R]:
+def cached_site_setup(setup: SiteSetup[P, R]) -> SiteSetup[P, R]:
     """Decorate a set-up function so that it runs once, and later sites restore a snapshot of its effects.
 
     The snapshot is used only for an untouched site with the same settings, time and arguments.
     """
-    cache: dict[Hashable, tuple[Snapshot, list[EmailMessage], R]] = {}
+    cache: dict[Hashable, tuple[WorldSnapshot, list[EmailMessage], R]] = {}
 
-    @wraps(set_up)
+    @wraps(setup)
     async def wrapper(site: Site, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        mail_server = site.letters
-        if mail_server.refused or mail_server.away or not is_untouched(site.world):
-            return await set_up(site, *args, **kwargs)
+        mail_server = site.mail_server
+        if mail_server.rejected_addresses or mail_server.is_down or not is_untouched(site.world):
+            return await setup(site, *args, **kwargs)
         key = (*site.settings.items(), site.world.now, args, *kwargs.items())
         if key not in cache:
-            result = await set_up(site, *args, **kwargs)
-            cache[key] = Snapshot(site.world), [*mail_server.interaction], _for_site(site, result)
+            result = await setup(site, *args, **kwargs)
+            cache[key] = WorldSnapshot(site.world), [*mail_server.received], _copy_for_site(site, result)
             return result
         snapshot, emails, result = cache[key]
         snapshot.restore(site.world)
-        mail_server.interaction = [*emails]
-        return cast(R, _for_site(site, result))
+        mail_server.received = [*emails]
+        return cast(R, _copy_for_site(site, result))
 
     return wrapper
 
 
-def _for_site(site: Site, result: Any) -> Any:
+def _copy_for_site(site: Site, result: Any) -> Any:
     """Copy a set-up function's result, binding its actors and clients to a site."""
     match result:
         case Site():
             return site
         case Actor(name=name):
-            return site.world.person(name)
-        case Visitor(http=http):
-            client = site.visitor()
+            return site.world.get_actor(name)
+        case WebClient(http=http):
+            client = site.make_client()
             client.http.cookie_jar.update_cookies(
-                {cookie.key: cookie for cookie in http.cookie_jar}, URL(site.url)
+                {cookie.key: cookie for cookie in http.cookie_jar}, URL(site.database_url)
             )
             return client
         case tuple():
-            return tuple(_for_site(site, item) for item in result)
+            return tuple(_copy_for_site(site, item) for item in result)
         case dict():
-            return {key: _for_site(site, item) for key, item in result.items()}
+            return {key: _copy_for_site(site, item) for key, item in result.items()}
         case _ if is_dataclass(result) and not isinstance(result, type):
             values = {field.name: getattr(result, field.name) for field in fields(result)}
-            return replace(result, **_for_site(site, values))
+            return replace(result, **_copy_for_site(site, values))
         case _:
             assert result is None or isinstance(result, str | EmailMessage), (
                 "This value would be shared between tests."

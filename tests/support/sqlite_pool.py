@@ -23,31 +23,31 @@ from bot.app import bootstrap
 from storage.db.database import Database
 from tests.support.inline_store import SameThreadStore
 
-_CONNECT, _VERSION = Database.connect, Database.version
-_NO_POWER_CUT = "PRAGMA synchronous=OFF"
-_NUMBERS = "sqlite_sequence"
-Rows = Mapping[str, Sequence[tuple[object, ...]]]
+_CONNECT, _VERSION = Database.connect, Database.read_version
+_DISABLE_SYNC = "PRAGMA synchronous=OFF"
+_SEQUENCE_TABLE = "sqlite_sequence"
+TableRows = Mapping[str, Sequence[tuple[object, ...]]]
 """Rows by table name. Empty tables are omitted."""
-IN_USE: dict[str, KeptFile] = {}
+ACTIVE_POOLS: dict[str, SqlitePool] = {}
 """The pools that a test is currently using, by database URL."""
 
 
-_SESSION_ENGINE = Database.session_engine
+_SESSION_ENGINE = Database.get_session_engine
 _ENGINES: dict[tuple[sa.URL, bool], sa.Engine] = {}
 
 
-def kept_engine(database: Database, *, writes: bool) -> sa.Engine:
+def get_cached_engine(database: Database, *, writes: bool) -> sa.Engine:
     """Return an engine that is shared between tests, so that its compiled statements are reused."""
     if (database.url, writes) not in _ENGINES:
         _ENGINES[database.url, writes] = _SESSION_ENGINE(database, writes=writes)
     return _ENGINES[database.url, writes]
 
 
-class _Lent:
+class _PooledConnection:
     """A proxy for a sqlite3 connection that returns it to the pool on `close`."""
 
-    def __init__(self, connection: sqlite3.Connection, back: list[sqlite3.Connection]) -> None:
-        self._connection, self._back = connection, back
+    def __init__(self, connection: sqlite3.Connection, pool: list[sqlite3.Connection]) -> None:
+        self._connection, self._pool = connection, pool
         self.execute, self.cursor = connection.execute, connection.cursor
 
     def __getattr__(self, name: str) -> Any:
@@ -55,114 +55,114 @@ class _Lent:
 
     def close(self) -> None:
         self._connection.rollback()
-        self._back.append(self._connection)
+        self._pool.append(self._connection)
 
 
-class KeptFile:
+class SqlitePool:
     """A copy of a template database, created next to it and reset to its rows before each test."""
 
     def __init__(self, template: Path) -> None:
         self._template = template
-        self._version_as_made = Database(f"sqlite:///{template}").version()
-        self._begin()
+        self._template_version = Database(f"sqlite:///{template}").read_version()
+        self._create_file()
 
-    def _begin(self) -> None:
+    def _create_file(self) -> None:
         self._path = Path(tempfile.mkdtemp(dir=self._template.parent)) / "convenor.db"
         shutil.copyfile(self._template, self._path)
         self._opened: list[sqlite3.Connection] = []
-        self._resting: dict[bool, list[sqlite3.Connection]] = {True: [], False: []}
+        self._idle: dict[bool, list[sqlite3.Connection]] = {True: [], False: []}
         """Idle connections, by whether they are writers."""
-        self._own = sqlite3.connect(self._path, isolation_level=None, cached_statements=512)
-        self._own.execute(_NO_POWER_CUT)
-        self._first_state = self._state()
-        tables = self._own.execute("SELECT name FROM sqlite_master WHERE type = 'table'")
-        names = sorted({name for (name,) in tables} - {"alembic_version", _NUMBERS})
-        self._with_rows = " UNION ALL ".join(
-            f"""SELECT '{name}' WHERE EXISTS (SELECT 1 FROM "{name}")""" for name in (*names, _NUMBERS)
+        self._admin = sqlite3.connect(self._path, isolation_level=None, cached_statements=512)
+        self._admin.execute(_DISABLE_SYNC)
+        self._initial_state = self._read_state()
+        tables = self._admin.execute("SELECT name FROM sqlite_master WHERE type = 'table'")
+        names = sorted({name for (name,) in tables} - {"alembic_version", _SEQUENCE_TABLE})
+        self._select_nonempty_tables = " UNION ALL ".join(
+            f"""SELECT '{name}' WHERE EXISTS (SELECT 1 FROM "{name}")""" for name in (*names, _SEQUENCE_TABLE)
         )
         self._rows_version: object = None
-        self.as_made = self.rows()
+        self.initial_rows = self.read_rows()
 
-    def rows(self) -> Rows:
+    def read_rows(self) -> TableRows:
         """Return all rows, from a cache unless the database has changed."""
-        execute = self._own.execute
+        execute = self._admin.execute
         # The data version changes when another connection commits.
         version = execute("PRAGMA data_version").fetchone()
         if version != self._rows_version:
             self._rows_version = version
-            self._rows: Rows = {
+            self._rows: TableRows = {
                 name: execute(f'SELECT * FROM "{name}" NOT INDEXED').fetchall()
-                for (name,) in execute(self._with_rows).fetchall()
+                for (name,) in execute(self._select_nonempty_tables).fetchall()
             }
         return self._rows
 
-    def fill(self, rows: Rows) -> None:
+    def replace_rows(self, rows: TableRows) -> None:
         """Replace the contents of the database with the given rows."""
-        current = self.rows()
+        current = self.read_rows()
         changed = {name for name in (*current, *rows) if current.get(name) != rows.get(name)}
         if not changed:
             return
-        self._own.execute("BEGIN")
+        self._admin.execute("BEGIN")
         # Restore the sequences last, because inserts change them.
-        for name in (*changed - {_NUMBERS}, _NUMBERS):
-            self._own.execute(f'DELETE FROM "{name}"')
+        for name in (*changed - {_SEQUENCE_TABLE}, _SEQUENCE_TABLE):
+            self._admin.execute(f'DELETE FROM "{name}"')
             if name in rows:
                 placeholders = ", ".join("?" * len(rows[name][0]))
-                self._own.executemany(f'INSERT INTO "{name}" VALUES ({placeholders})', rows[name])
-        self._own.execute("COMMIT")
+                self._admin.executemany(f'INSERT INTO "{name}" VALUES ({placeholders})', rows[name])
+        self._admin.execute("COMMIT")
         self._rows = rows
 
-    def _state(self) -> tuple[object, ...]:
+    def _read_state(self) -> tuple[object, ...]:
         """Return the state that deleting rows does not reset: the file's inode and the schema versions."""
         queries = ("PRAGMA schema_version", "PRAGMA user_version", "SELECT * FROM alembic_version")
-        return self._path.stat().st_ino, *(self._own.execute(query).fetchall() for query in queries)
+        return self._path.stat().st_ino, *(self._admin.execute(query).fetchall() for query in queries)
 
     @contextmanager
-    def story(self) -> Iterator[str]:
+    def activate(self) -> Iterator[str]:
         """Yield the URL of a clean database for one test, with pooled connections and a store without threads."""
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(
                 Database, "connect", lambda database, writes: self._connect(database, writes=writes)
             )
-            patch.setattr(Database, "version", partialmethod(partial(self._version)))
-            patch.setattr(Database, "session_engine", kept_engine)
+            patch.setattr(Database, "read_version", partialmethod(partial(self._version)))
+            patch.setattr(Database, "get_session_engine", get_cached_engine)
             patch.setattr(bootstrap, "Store", SameThreadStore)
-            url = self._fresh()
-            patch.setitem(IN_USE, url, self)
+            url = self._reset()
+            patch.setitem(ACTIVE_POOLS, url, self)
             yield url
 
-    def _fresh(self) -> str:
+    def _reset(self) -> str:
         """Reset the rows and return the URL. Use a new file if the last test changed more than rows."""
-        are_all_idle = sum(map(len, self._resting.values())) == len(self._opened)
-        if are_all_idle and self._path.exists() and self._state() == self._first_state:
-            self.fill(self.as_made)
+        are_all_idle = sum(map(len, self._idle.values())) == len(self._opened)
+        if are_all_idle and self._path.exists() and self._read_state() == self._initial_state:
+            self.replace_rows(self.initial_rows)
             for file in self._path.parent.iterdir():
                 if file.suffix not in (".db", ".db-wal", ".db-shm"):
                     file.unlink()
         else:
             self.close()
-            self._begin()
+            self._create_file()
         return f"sqlite:///{self._path}"
 
     def _version(self, database: Database) -> str | None:
-        """Replace `Database.version`, which would read the whole schema on a new connection."""
-        if database.path == self._path and self._path.exists() and self._state() == self._first_state:
-            return self._version_as_made
+        """Replace `Database.read_version`, which would read the whole schema on a new connection."""
+        if database.path == self._path and self._path.exists() and self._read_state() == self._initial_state:
+            return self._template_version
         return _VERSION(database)
 
     def _connect(self, database: Database, *, writes: bool) -> Any:
         """Replace `Database.connect` with a version that uses the pool."""
         if database.path != self._path:
             return _CONNECT(database, writes=writes)
-        idle = self._resting[writes]
+        idle = self._idle[writes]
         try:
             connection = idle.pop()
         except IndexError:
             self._opened.append(connection := _CONNECT(database, writes=writes))
-            connection.execute(_NO_POWER_CUT)
-        return _Lent(connection, idle)
+            connection.execute(_DISABLE_SYNC)
+        return _PooledConnection(connection, idle)
 
     def close(self) -> None:
         """Close the pool's own connection and all idle ones."""
-        for connection in (self._own, *self._resting[True], *self._resting[False]):
+        for connection in (self._admin, *self._idle[True], *self._idle[False]):
             connection.close()

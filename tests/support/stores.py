@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from bot.addresses import ChannelRef
 from bot.system import generate_key
 from storage.db.database import Database
-from storage.db.short_ids import next_number
+from storage.db.short_ids import allocate_number
 from storage.db.store import Store
 from storage.groups import groups
 from storage.session import UnitOfWork
@@ -16,7 +16,7 @@ from tests.support.harness import START
 
 
 @dataclass(slots=True)
-class Depot:
+class StoreFactory:
     """A factory for stores on one database, which closes them all at the end."""
 
     url: str
@@ -34,23 +34,23 @@ class Depot:
             store.close()
 
 
-def new_group(tx: UnitOfWork, channel: str = "main") -> int:
+def insert_group(tx: UnitOfWork, channel: str = "main") -> int:
     """Insert a group with one channel and return its id."""
-    group = groups.create(tx, generate_key(), channel, "UTC", "en", START)
+    group = groups.create_group(tx, generate_key(), channel, "UTC", "en", START)
     groups.add_channel(tx, group, str(ChannelRef("console", "local", channel)), START)
     return group
 
 
-async def make_group(store: Store, channel: str = "main") -> int:
+async def commit_group(store: Store, channel: str = "main") -> int:
     """Insert a group in its own transaction and return its id."""
-    return await store.write(lambda tx: new_group(tx, channel))
+    return await store.write(lambda tx: insert_group(tx, channel))
 
 
-def count(tx: UnitOfWork, group: int) -> int:
+def increment_counter(tx: UnitOfWork, group: int) -> int:
     """Increment a group's counter and return the new value. This serves as a minimal write."""
-    return next_number(tx, group, sample_feature.CUP)
+    return allocate_number(tx, group, sample_feature.CUP_ID_PREFIX)
 
 
-async def counted(store: Store, group: int) -> int:
+async def read_counter(store: Store, group: int) -> int:
     """Return how many calls of `increment_counter` have been committed."""
-    return await store.read(lambda tx: sample_feature.cups(tx, group))
+    return await store.read(lambda tx: sample_feature.count_cups(tx, group))

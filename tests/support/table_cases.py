@@ -11,17 +11,19 @@ from typing import Any
 
 import pytest
 
-Test = Callable[..., None]
-_WRONG = Exception, pytest.fail.Exception, pytest.skip.Exception
+CaseFunction = Callable[..., None]
+_FAILURES = Exception, pytest.fail.Exception, pytest.skip.Exception
 """Skipping counts as a failure, because it would hide all the other rows."""
 
 
-def each_row(names: str | tuple[str, ...], rows: Iterable[Any]) -> Callable[[Test], Test]:
+def parametrize_rows(
+    names: str | tuple[str, ...], rows: Iterable[Any]
+) -> Callable[[CaseFunction], CaseFunction]:
     """Decorate a test like `pytest.mark.parametrize`, but run all rows in one test that reports each failure."""
     columns = (names,) if isinstance(names, str) else names
     table = [dict(zip(columns, (row,) if isinstance(names, str) else row, strict=True)) for row in rows]
 
-    def decorate(test: Test) -> Test:
+    def decorate(test: CaseFunction) -> CaseFunction:
         assert not inspect.iscoroutinefunction(test), "Use `parametrize` for async tests."
 
         @wraps(test)
@@ -32,7 +34,7 @@ def each_row(names: str | tuple[str, ...], rows: Iterable[Any]) -> Callable[[Tes
                 try:
                     # Isolate the rows, because parsing a line can change the input languages.
                     copy_context().run(test, **fixtures, **row)
-                except _WRONG as error:
+                except _FAILURES as error:
                     failures.append(
                         f"{str(row)[:300]}\n{''.join(traceback.format_exception(error, limit=-1)[1:])}"
                     )

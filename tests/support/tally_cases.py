@@ -14,88 +14,90 @@ from bot.errors import CommandError
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.plain_text import render_plain_text
-from commands.polls.tally.elections import Ballot, BallotSet, Ranked, Tiers
-from commands.polls.tally.methods import count
+from commands.polls.tally.elections import Ballot, BallotSet, RankedBallot, Tiers
+from commands.polls.tally.methods import count_by_rule
 from commands.polls.tally.outcomes import Tally
-from commands.polls.tally.views import page
+from commands.polls.tally.views import render_tally
 
-RANKED = ("irv", "schulze", "ranked-pairs", "debian", "scottish-stv", "meek-stv")
-SEVERAL = ("scottish-stv", "meek-stv")
+RANKED_RULES = ("irv", "schulze", "ranked-pairs", "debian", "scottish-stv", "meek-stv")
+MULTI_SEAT_RULES = ("scottish-stv", "meek-stv")
 
 
-def ranking(typed: str, options: Sequence[str]) -> Ranked:
+def make_ranked_ballot(text: str, options: Sequence[str]) -> RankedBallot:
     """Build a ballot from a ranking such as `A > B = C`."""
-    tiers = (tier.split("=") for tier in typed.split(">") if tier.strip())
-    return Ranked(tuple(tuple(sorted(options.index(name.strip()) for name in tier)) for tier in tiers))
+    tiers = (tier.split("=") for tier in text.split(">") if tier.strip())
+    return RankedBallot(tuple(tuple(sorted(options.index(name.strip()) for name in tier)) for tier in tiers))
 
 
-def election(rows: Iterable[tuple[int, str]], options: Iterable[str] = (), seats: int = 1) -> BallotSet:
+def make_election(rows: Iterable[tuple[int, str]], options: Iterable[str] = (), seats: int = 1) -> BallotSet:
     """Build a ballot set from rows such as `(3, "A > B")`. The options default to the ranked names, sorted."""
     rows = list(rows)
     ranked = {name.strip() for _, text in rows for name in text.replace("=", ">").split(">")}
     names = tuple(options) or tuple(sorted(ranked - {""}))
     ballots: dict[Ballot, int] = {}
     for weight, text in rows:
-        ballot = ranking(text, names)
+        ballot = make_ranked_ballot(text, names)
         ballots[ballot] = ballots.get(ballot, 0) + weight
     return BallotSet(names, ballots, seats)
 
 
-def names(whole: BallotSet, options: Iterable[int]) -> list[str | int]:
+def list_option_names(ballot_set: BallotSet, options: Iterable[int]) -> list[str | int]:
     """Return the names of the options with the given indexes."""
-    return [whole.options[option] for option in options]
+    return [ballot_set.options[option] for option in options]
 
 
-def winners(whole: BallotSet, rule: str, sources: Sequence[str] = ()) -> list[str | int]:
+def list_winner_names(ballot_set: BallotSet, rule: str, sources: Sequence[str] = ()) -> list[str | int]:
     """Count an election and return the names of the winners, including any tied options."""
-    return names(whole, count(whole, rule, sources).winners)
+    return list_option_names(ballot_set, count_by_rule(ballot_set, rule, sources).winners)
 
 
-def text(whole: BallotSet, rule: str, outcome: Tally) -> str:
+def render_tally_text(ballot_set: BallotSet, rule: str, tally: Tally) -> str:
     """Render the report of a count as plain text."""
-    return render_plain_text(page(whole, rule, outcome), UserLocale())
+    return render_plain_text(render_tally(ballot_set, rule, tally), UserLocale())
 
 
-def said(refusal: CommandError) -> str:
+def format_error(error: CommandError) -> str:
     """Return an error's message as plain English text."""
-    return format_text(refusal.text, UserLocale(), PlainMarkup())
+    return format_text(error.text, UserLocale(), PlainMarkup())
 
 
-def blt(whole: BallotSet, rows: Iterable[tuple[int, Tiers]]) -> str:
+def make_blt(ballot_set: BallotSet, rows: Iterable[tuple[int, Tiers]]) -> str:
     """Build a BLT file with one ballot line for each row."""
-    lines = [f"{len(whole.options)} {whole.seats}"]
+    lines = [f"{len(ballot_set.options)} {ballot_set.seats}"]
     lines += [
         " ".join([str(weight), *("=".join(str(option + 1) for option in tier) for tier in tiers), "0"])
         for weight, tiers in rows
     ]
-    return "\n".join([*lines, "0", *(f'"{name}"' for name in whole.options)])
+    return "\n".join([*lines, "0", *(f'"{name}"' for name in ballot_set.options)])
 
 
-def renamed(whole: BallotSet, order: Sequence[int]) -> BallotSet:
+def reorder_options(ballot_set: BallotSet, order: Sequence[int]) -> BallotSet:
     """Return the same election with its options listed in a different order."""
     new_index = {old: new for new, old in enumerate(order)}
     return BallotSet(
-        tuple(whole.options[old] for old in order),
+        tuple(ballot_set.options[old] for old in order),
         {
-            Ranked(
+            RankedBallot(
                 tuple(tuple(sorted(new_index[option] for option in tier)) for tier in ballot.tiers)
             ): weight
-            for ballot, weight in rankings(whole).items()
+            for ballot, weight in get_ranked_ballots(ballot_set).items()
         },
-        whole.seats,
-        withdrawn=frozenset(new_index[option] for option in whole.withdrawn),
+        ballot_set.seats,
+        withdrawn=frozenset(new_index[option] for option in ballot_set.withdrawn),
     )
 
 
-def rankings(whole: BallotSet) -> Mapping[Ranked, int]:
+def get_ranked_ballots(ballot_set: BallotSet) -> Mapping[RankedBallot, int]:
     """Return the ranked ballots of an election with their weights."""
-    return {ballot: weight for ballot, weight in whole.ballots.items() if isinstance(ballot, Ranked)}
+    return {
+        ballot: weight for ballot, weight in ballot_set.ballots.items() if isinstance(ballot, RankedBallot)
+    }
 
 
 # Strategies
 
 
-def _tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Tiers:
+def _make_tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Tiers:
     """Rank the first options of an order. A true value in `joins` ranks an option equal to the previous one."""
     tiers: list[list[int]] = []
     for option, is_equal in zip(order[:length], (False, *joins), strict=False):
@@ -106,14 +108,18 @@ def _tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Tiers:
     return tuple(tuple(sorted(tier)) for tier in tiers)
 
 
-def _election(options: int, seats: int, first: int, rows: Iterable[tuple[int, Tiers]]) -> BallotSet:
-    ballots: dict[Ballot, int] = {Ranked(((0,),)): first}
+def _make_ballot_set(
+    options: int, seats: int, first_weight: int, rows: Iterable[tuple[int, Tiers]]
+) -> BallotSet:
+    ballots: dict[Ballot, int] = {RankedBallot(((0,),)): first_weight}
     for weight, tiers in rows:
-        ballots[Ranked(tiers)] = ballots.get(Ranked(tiers), 0) + weight
+        ballots[RankedBallot(tiers)] = ballots.get(RankedBallot(tiers), 0) + weight
     return BallotSet(tuple("ABCDEFGH"[:options]), ballots, seats)
 
 
-def elections(most: int = 5, seats: int = 1, *, equal: bool = True) -> st.SearchStrategy[BallotSet]:
+def election_strategy(
+    max_options: int = 5, seats: int = 1, *, equal_ranks: bool = True
+) -> st.SearchStrategy[BallotSet]:
     """Generate elections in which at least one ballot ranks an option.
 
     Generating data costs more than counting, so each ballot takes only four draws and no strategy is built
@@ -122,47 +128,47 @@ def elections(most: int = 5, seats: int = 1, *, equal: bool = True) -> st.Search
 
     def with_options(options: int) -> st.SearchStrategy[BallotSet]:
         orders = st.sampled_from(list(permutations(range(options))))
-        joins = st.sampled_from(list(product((False, True) if equal else (False,), repeat=options - 1)))
-        rows = st.tuples(st.integers(1, 9), st.builds(_tiers, orders, st.integers(0, options), joins))
+        joins = st.sampled_from(list(product((False, True) if equal_ranks else (False,), repeat=options - 1)))
+        rows = st.tuples(st.integers(1, 9), st.builds(_make_tiers, orders, st.integers(0, options), joins))
         ballots = st.lists(rows, min_size=1, max_size=8)
-        return st.builds(partial(_election, options, seats), st.integers(1, 3), ballots)
+        return st.builds(partial(_make_ballot_set, options, seats), st.integers(1, 3), ballots)
 
-    return st.one_of([with_options(options) for options in range(seats + 1, most + 1)])
+    return st.one_of([with_options(options) for options in range(seats + 1, max_options + 1)])
 
 
 # Reference implementations
 
 
-def prefers(tiers: Tiers, one: int, other: int) -> bool:
+def ranks_above(tiers: Tiers, first: int, other: int) -> bool:
     """Return whether a ballot ranks one option above another. Unranked options rank last."""
     ranks = {option: rank for rank, tier in enumerate(tiers) for option in tier}
-    return ranks.get(one, len(tiers)) < ranks.get(other, len(tiers))
+    return ranks.get(first, len(tiers)) < ranks.get(other, len(tiers))
 
 
-def condorcet_winner(whole: BallotSet) -> int | None:
+def find_condorcet_winner(ballot_set: BallotSet) -> int | None:
     """Return the option that defeats every other option head to head, or None."""
 
     def beats(first: int, other: int) -> bool:
         votes = [
-            (weight, prefers(ballot.tiers, first, other), prefers(ballot.tiers, other, first))
-            for ballot, weight in rankings(whole).items()
+            (weight, ranks_above(ballot.tiers, first, other), ranks_above(ballot.tiers, other, first))
+            for ballot, weight in get_ranked_ballots(ballot_set).items()
         ]
         return sum(weight for weight, better, _ in votes if better) > sum(
             weight for weight, _, worse in votes if worse
         )
 
-    options = range(len(whole.options))
+    options = range(len(ballot_set.options))
     return next(
         (first for first in options if all(beats(first, other) for other in options if other != first)), None
     )
 
 
-def slow_runoff(whole: BallotSet) -> int | None:
+def find_runoff_winner(ballot_set: BallotSet) -> int | None:
     """Return the instant run-off winner of strictly ranked ballots, or None if options tie for exclusion."""
-    continuing = set(range(len(whole.options)))
+    continuing = set(range(len(ballot_set.options)))
     while True:
         votes = dict.fromkeys(continuing, 0)
-        for ballot, weight in rankings(whole).items():
+        for ballot, weight in get_ranked_ballots(ballot_set).items():
             if tier := next((tier for tier in ballot.tiers if tier[0] in continuing), None):
                 votes[tier[0]] += weight
         if len(continuing) == 1 or max(votes.values()) * 2 > sum(votes.values()):
@@ -173,38 +179,38 @@ def slow_runoff(whole: BallotSet) -> int | None:
         continuing.discard(fewest[0])
 
 
-class SlowMeek:
+class ReferenceMeekCount:
     """A step-by-step implementation of the Reference Meek Rule for strictly ranked ballots.
 
     `tied` records whether a tie for exclusion arose.
     """
 
-    def __init__(self, whole: BallotSet) -> None:
-        self.whole = whole
-        self.keep: dict[int, int] = dict.fromkeys(range(len(whole.options)), 10**9)
+    def __init__(self, ballot_set: BallotSet) -> None:
+        self.ballot_set = ballot_set
+        self.keep: dict[int, int] = dict.fromkeys(range(len(ballot_set.options)), 10**9)
         self.hopeful = set(self.keep)
         self.elected: list[int] = []
         self.tied = False
         self.rounds: list[dict[int, Fraction]] = []
 
-    def run(self) -> SlowMeek:
+    def run(self) -> ReferenceMeekCount:
         """Count until all seats are filled, and return this object."""
-        while len(self.hopeful) > self.whole.seats - len(self.elected) > 0:
-            if (lowest := self._round()) is None:
+        while len(self.hopeful) > self.ballot_set.seats - len(self.elected) > 0:
+            if (lowest := self._run_round()) is None:
                 continue
             self.hopeful.discard(lowest)
             self.keep[lowest] = 0
-        if len(self.elected) < self.whole.seats:
+        if len(self.elected) < self.ballot_set.seats:
             self.elected += sorted(self.hopeful)
         return self
 
-    def _round(self) -> int | None:
+    def _run_round(self) -> int | None:
         """Return the option to exclude, or None if an option was elected."""
         previous_surplus: int | None = None
         while True:
-            votes = self._votes()
+            votes = self._distribute_votes()
             self.rounds.append({option: Fraction(total, 10**9) for option, total in votes.items()})
-            quota = sum(votes.values()) // (self.whole.seats + 1) + 1
+            quota = sum(votes.values()) // (self.ballot_set.seats + 1) + 1
             reached = [option for option in self.hopeful if votes[option] >= quota]
             self.elected += sorted(reached, key=lambda option: -votes[option])
             self.hopeful.difference_update(reached)
@@ -222,9 +228,9 @@ class SlowMeek:
         self.tied = self.tied or len(lowest) > 1
         return min(lowest)
 
-    def _votes(self) -> dict[int, int]:
+    def _distribute_votes(self) -> dict[int, int]:
         votes = dict.fromkeys((*self.hopeful, *self.elected), 0)
-        for ballot, weight in rankings(self.whole).items():
+        for ballot, weight in get_ranked_ballots(self.ballot_set).items():
             remaining = 10**9
             for (option,) in ballot.tiers:
                 if self.keep[option] and remaining:
@@ -234,6 +240,6 @@ class SlowMeek:
         return votes
 
 
-def stage_votes(rounds: Sequence[Any], at: int) -> dict[int, Fraction]:
+def get_round_votes(rounds: Sequence[Any], index: int) -> dict[int, Fraction]:
     """Return the votes of each option in the round with the given index."""
-    return dict(rounds[at].votes)
+    return dict(rounds[index].votes)

@@ -19,17 +19,22 @@ from enum import Enum
 from pathlib import Path
 
 from bot.dates import AmbiguousDateError, DateParseError, DayBoundary, parse_datetime
-from bot.dates.recurrence import NoRhythm, find_first_occurrence, find_next_occurrence, parse_recurrence
+from bot.dates.recurrence import (
+    UnknownRecurrenceError,
+    find_first_occurrence,
+    find_next_occurrence,
+    parse_recurrence,
+)
 from bot.errors import ParseError
-from bot.i18n.input_words import read_in
+from bot.i18n.input_words import set_input_languages
 
-PURPOSES = {
+BOUNDARIES = {
     "deadline": DayBoundary.END,
     "due": DayBoundary.END,
     "start": DayBoundary.START,
     "reminder": DayBoundary.START,
 }
-Row = Mapping[str, str]
+CorpusRow = Mapping[str, str]
 
 
 class Verdict(Enum):
@@ -41,25 +46,31 @@ class Verdict(Enum):
     WRONG = "wrong"
 
 
-def rows(path: Path) -> list[Row]:
+def read_corpus(path: Path) -> list[CorpusRow]:
     """Read the rows of a corpus file."""
     with path.open(encoding="utf-8", newline="") as file:
         return list(csv.DictReader(file, delimiter="\t", quoting=csv.QUOTE_NONE))
 
 
-def understood(row: Row) -> str | tuple[datetime, ...]:
+def parse_row(row: CorpusRow) -> str | tuple[datetime, ...]:
     """Parse a row's phrase into its instants, "refuse", or "ask: " followed by the candidates."""
     now, timezone = datetime.fromisoformat(row["said_at"]), row["zone"]
-    read_in(row["language"])
+    set_input_languages(row["language"])
     try:
         if row["purpose"] == "rhythm":
-            return _occurrences(row, now, timezone)
+            return _list_occurrences(row, now, timezone)
         instant = parse_datetime(
-            row["phrase"], now=now, zone=timezone, language=row["language"], purpose=PURPOSES[row["purpose"]]
-        ).at
+            row["phrase"],
+            now=now,
+            timezone=timezone,
+            language=row["language"],
+            boundary=BOUNDARIES[row["purpose"]],
+        ).instant
     except AmbiguousDateError as error:
-        return "ask: " + " | ".join(sorted(candidate.at.isoformat() for _, candidate in error.readings))
-    except (DateParseError, NoRhythm):
+        return "ask: " + " | ".join(
+            sorted(candidate.instant.isoformat() for _, candidate in error.candidates)
+        )
+    except (DateParseError, UnknownRecurrenceError):
         return "refuse"
     except ParseError:
         return "ask: "
@@ -67,40 +78,44 @@ def understood(row: Row) -> str | tuple[datetime, ...]:
     return (instant,) if instant > now else "refuse"
 
 
-def _occurrences(row: Row, now: datetime, zone: str) -> str | tuple[datetime, ...]:
+def _list_occurrences(row: CorpusRow, now: datetime, timezone: str) -> str | tuple[datetime, ...]:
     recurrence = parse_recurrence(row["phrase"])
-    instant = anchor = find_first_occurrence(recurrence, zone, now)
-    if recurrence.parts.lacks_day or anchor is None:
+    instant = anchor = find_first_occurrence(recurrence, timezone, now)
+    if recurrence.rrule.needs_anchor_day or anchor is None:
         return "ask: "
     occurrences: list[datetime] = []
     while instant is not None and len(occurrences) < row["expected"].count(";") + 1:
         occurrences.append(instant)
-        instant = find_next_occurrence(recurrence, zone, instant, anchor)
+        instant = find_next_occurrence(recurrence, timezone, instant, anchor)
     return tuple(occurrences)
 
 
-def judged(row: Row, answer: str | tuple[datetime, ...]) -> Verdict:
+def judge_result(row: CorpusRow, result: str | tuple[datetime, ...]) -> Verdict:
     """Compare the result of `parse_row` with the row's expected value."""
     expected = row["expected"]
-    if isinstance(answer, tuple):
-        is_right = not expected.startswith(("ask", "refuse")) and answer == _instants(expected, ";")
+    if isinstance(result, tuple):
+        is_right = not expected.startswith(("ask", "refuse")) and result == _parse_instants(expected, ";")
         return Verdict.RIGHT if is_right else Verdict.WRONG
     if expected == "refuse":
         # An invalid recurrence may also be rejected with a question.
-        return Verdict.RIGHT if answer == "refuse" or row["purpose"] == "rhythm" else Verdict.ASKED
-    if not expected.startswith("ask: ") or not answer.startswith("ask: "):
+        return Verdict.RIGHT if result == "refuse" or row["purpose"] == "rhythm" else Verdict.ASKED
+    if not expected.startswith("ask: ") or not result.startswith("ask: "):
         return Verdict.ASKED
     if row["purpose"] == "rhythm":
         return Verdict.RIGHT
-    offered = set(_instants(answer.removeprefix("ask: "), "|"))
-    return Verdict.RIGHT if offered >= set(_instants(expected.removeprefix("ask: "), "|")) else Verdict.ASKED
+    offered = set(_parse_instants(result.removeprefix("ask: "), "|"))
+    return (
+        Verdict.RIGHT
+        if offered >= set(_parse_instants(expected.removeprefix("ask: "), "|"))
+        else Verdict.ASKED
+    )
 
 
-def _instants(text: str, separator: str) -> tuple[datetime, ...]:
+def _parse_instants(text: str, separator: str) -> tuple[datetime, ...]:
     return tuple(datetime.fromisoformat(part.strip()) for part in text.split(separator))
 
 
-def measure(given: Iterable[Row]) -> tuple[dict[str, dict[str, int]], list[str]]:
+def score_corpus(corpus: Iterable[CorpusRow]) -> tuple[dict[str, dict[str, int]], list[str]]:
     """Score the rows of a corpus.
 
     Returns:
@@ -109,9 +124,9 @@ def measure(given: Iterable[Row]) -> tuple[dict[str, dict[str, int]], list[str]]
     """
     counts: dict[str, Counter[str]] = {}
     failures: list[str] = []
-    for row in given:
-        result = copy_context().run(understood, row)  # Each row sets its own input language.
-        verdict = judged(row, result)
+    for row in corpus:
+        result = copy_context().run(parse_row, row)  # Each row sets its own input language.
+        verdict = judge_result(row, result)
         kind = row["id"].split("-", 1)[1].rsplit("-", 1)[0]
         for name in (row["language"], f"{row['language']} {kind}"):
             counts.setdefault(name, Counter()).update(
@@ -119,7 +134,9 @@ def measure(given: Iterable[Row]) -> tuple[dict[str, dict[str, int]], list[str]]
             )
         if verdict is not Verdict.RIGHT:
             shown = (
-                result if isinstance(result, str) else " ; ".join(_shown(instant, row) for instant in result)
+                result
+                if isinstance(result, str)
+                else " ; ".join(_format_instant(instant, row) for instant in result)
             )
             failures.append(
                 f"{verdict.value}\t{row['id']}\t{row['phrase']}\t{row['purpose']}\t{row['expected']}\t{shown}"
@@ -127,9 +144,9 @@ def measure(given: Iterable[Row]) -> tuple[dict[str, dict[str, int]], list[str]]
     return {name: dict(count) for name, count in counts.items()}, failures
 
 
-def _shown(at: datetime, row: Row) -> str:
+def _format_instant(instant: datetime, row: CorpusRow) -> str:
     offset = datetime.fromisoformat(row["said_at"]).tzinfo
-    return at.astimezone(offset).isoformat(timespec="minutes")
+    return instant.astimezone(offset).isoformat(timespec="minutes")
 
 
 def main(arguments: list[str]) -> None:
@@ -140,7 +157,7 @@ def main(arguments: list[str]) -> None:
     parser.add_argument("file", type=Path)
     parser.add_argument("--json", action="store_true", help="the figures of each language only")
     options = parser.parse_args(arguments)
-    counts, failures = measure(rows(options.file))
+    counts, failures = score_corpus(read_corpus(options.file))
     if options.json:
         print(json.dumps({name: count for name, count in counts.items() if " " not in name}))
         return

@@ -25,17 +25,17 @@ from bot.frozen import frozen
 from bot.ports import Clock, Gateway
 from storage import audit
 from storage.db.database import Database
-from tests.support.harness import START, App, Heard, World, everything
-from tests.support.snapshot import Snapshot
-from tests.support.sqlite_pool import KeptFile
+from tests.support.harness import START, AppUnderTest, InteractionResult, World, make_app
+from tests.support.snapshot import WorldSnapshot
+from tests.support.sqlite_pool import SqlitePool
 
-TABLE = Path(__file__).parents[1] / "bot" / "parse" / "lines.tsv"
+CORPUS_PATH = Path(__file__).parents[1] / "bot" / "parse" / "lines.tsv"
 CHANNEL = "#here"
 PEOPLE = dict(enumerate(("host", "ana", "ben", "cleo", "dan", "hal", "zoe"), 1))
 """Names by participant number."""
-_WITH_PEOPLE = ("participant", "participants", "owners", "holders", "deputy", "from", "to")
+_PARTICIPANT_FACTS = ("participant", "participants", "owners", "holders", "deputy", "from", "to")
 """Audit facts whose values are participant numbers."""
-_OFFER = re.compile(r"\[1\] (?!Edit|Open help)")
+_FOLLOW_UP_BUTTON = re.compile(r"\[1\] (?!Edit|Open help)")
 """A first button that offers a way to continue."""
 
 
@@ -51,7 +51,7 @@ class Verdict(Enum):
 
 
 @frozen
-class Line:
+class CorpusLine:
     """One row of the corpus."""
 
     id: str
@@ -64,12 +64,12 @@ class Line:
 
 
 @frozen
-class Played:
+class LineResult:
     """The reply to a line, its effect and the verdict."""
 
-    line: Line
+    line: CorpusLine
     answer: str
-    done: tuple[str, ...]
+    audit_entries: tuple[str, ...]
     """Summaries of the new audit entries, such as `poll.opened P-1 closes=2026-12-04T23:59`."""
     verdict: Verdict
 
@@ -77,125 +77,129 @@ class Played:
         reply_text = " / ".join(self.answer.splitlines())
         return (
             f"{self.verdict.value:9}  {self.line.id}  {self.line.who}: {self.line.text}\n"
-            f"           did:  {'; '.join(self.done)[:200] or 'nothing'}\n           said: {reply_text[:200]}"
+            f"           did:  {'; '.join(self.audit_entries)[:200] or 'nothing'}\n           said: {reply_text[:200]}"
         )
 
 
 @frozen
-class Table:
+class LineCorpus:
     """The lines to score and the states in which they run."""
 
-    lines: tuple[Line, ...]
+    lines: tuple[CorpusLine, ...]
     steps: Mapping[str, tuple[str, ...]]
     """The steps that set up each state.
 
     A step is a command (`ana: /poll "Adopt?"`), another state's steps (`=group`) or a delay (`+3d`, `+70min`).
     """
 
-    def by_state(self) -> Mapping[str, Sequence[Line]]:
+    def group_by_state(self) -> Mapping[str, Sequence[CorpusLine]]:
         """Return the lines, grouped by the state in which they run."""
-        groups: defaultdict[str, list[Line]] = defaultdict(list)
+        groups: defaultdict[str, list[CorpusLine]] = defaultdict(list)
         for line in self.lines:
             groups[line.state].append(line)
         return groups
 
-    def steps_to(self, state: str) -> Iterator[tuple[str, str]]:
+    def iter_setup_steps(self, state: str) -> Iterator[tuple[str, str]]:
         """Yield the user and the text of each step that sets up a state."""
         for step in self.steps[state]:
             if step.startswith("="):
-                yield from self.steps_to(step[1:])
+                yield from self.iter_setup_steps(step[1:])
             else:
                 user, _, text = step.partition(": ")
                 yield user, text
 
 
-def read(path: Path = TABLE) -> Table:
+def read_corpus(path: Path = CORPUS_PATH) -> LineCorpus:
     """Parse a corpus file."""
-    lines: list[Line] = []
+    lines: list[CorpusLine] = []
     steps: dict[str, tuple[str, ...]] = {}
     for row in path.read_text(encoding="utf-8").splitlines():
         first, *cells = row.split("\t")
         if first.startswith("#state "):
             steps[first.removeprefix("#state ")] = tuple(cells)
         elif row and not row.startswith("#") and first != "id":
-            lines.append(Line(first, *cells))
-    return Table(tuple(lines), steps)
+            lines.append(CorpusLine(first, *cells))
+    return LineCorpus(tuple(lines), steps)
 
 
-async def play(table: Table, state: str, lines: Sequence[Line], kept: KeptFile) -> list[Played]:
+async def score_lines(
+    table: LineCorpus, state: str, lines: Sequence[CorpusLine], kept: SqlitePool
+) -> list[LineResult]:
     """Run and judge each line in a state. `group@23:30` means the state `group` at that time of day."""
     name, _, hour = state.partition("@")
     start = datetime.combine(START, time.fromisoformat(hour or "09:00"), START.tzinfo)
-    results: list[Played] = []
-    with kept.story() as url:
-        async with _opened(World(url), start) as world:
-            for user, text in table.steps_to(name):
+    results: list[LineResult] = []
+    with kept.activate() as url:
+        async with _open_world(World(url), start) as world:
+            for user, text in table.iter_setup_steps(name):
                 if user.startswith("+"):
                     unit = "days" if user.endswith("d") else "minutes"
-                    await world.passes(**{unit: int(user.strip("+dmin"))})
+                    await world.advance(**{unit: int(user.strip("+dmin"))})
                     continue
-                reply = await world.person(user).says(text, CHANNEL)
+                reply = await world.get_actor(user).send(text, CHANNEL)
                 assert reply.ok, f"The state {name} cannot be made: {user}: {text}\n{reply.text}"
-            before, seen = Snapshot(world), len(await _entries(world, 0))
-        async with _opened(World(url, _without_posts), start) as world:
+            before, seen = WorldSnapshot(world), len(await _list_entries(world, 0))
+        async with _open_world(World(url, _build_without_gateways), start) as world:
             for line in lines:
                 before.restore(world)
-                reply = await world.person(line.who).says(line.text, CHANNEL)
-                entries = [_in_words(entry) for entry in await _entries(world, seen)]
-                verdict = _judged(line, reply, entries)
-                results.append(Played(line, reply.text, tuple(map(" ".join, entries)), verdict))
+                reply = await world.get_actor(line.who).send(line.text, CHANNEL)
+                entries = [_summarize_entry(entry) for entry in await _list_entries(world, seen)]
+                verdict = _judge_line(line, reply, entries)
+                results.append(LineResult(line, reply.text, tuple(map(" ".join, entries)), verdict))
     return results
 
 
-def _without_posts(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
+def _build_without_gateways(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> AppUnderTest:
     """Build an app that posts nothing, because no verdict depends on channel messages."""
-    return everything(url, {}, clock)
+    return make_app(url, {}, clock)
 
 
 @asynccontextmanager
-async def _opened(world: World, start: datetime) -> AsyncIterator[World]:
-    world.stage.looks = False  # The scenario tests check platform limits.
-    world.stage.clock.move_to(start)
-    await world.stage.open()
+async def _open_world(world: World, start: datetime) -> AsyncIterator[World]:
+    world.simulation.checks_limits = False  # The scenario tests check platform limits.
+    world.simulation.clock.advance_to(start)
+    await world.simulation.open()
     try:
         yield world
     finally:
-        await world.stage.close()
+        await world.simulation.close()
 
 
-async def _entries(world: World, after: int) -> list[audit.AuditEntry]:
+async def _list_entries(world: World, after: int) -> list[audit.AuditEntry]:
     """List the only group's audit entries after sequence number `after`, oldest first."""
-    return await world.reads(lambda tx: list(audit.entries(tx, 1, after)))
+    return await world.read_db(lambda tx: list(audit.iter_entries(tx, 1, after)))
 
 
-def _in_words(entry: audit.AuditEntry) -> list[str]:
+def _summarize_entry(entry: audit.AuditEntry) -> list[str]:
     number = re.fullmatch(r"(?:#|participant )(\d+)", entry.subject)
     words = [entry.kind, PEOPLE[int(number[1])] if number else entry.subject]
     for name, value in json.loads(entry.body).get("facts", {}).items():
         values = value if isinstance(value, list) else [value]
         if all(isinstance(item, str | int) for item in values):
-            named = [str(PEOPLE.get(item, item)) if name in _WITH_PEOPLE else str(item) for item in values]
+            named = [
+                str(PEOPLE.get(item, item)) if name in _PARTICIPANT_FACTS else str(item) for item in values
+            ]
             words.append(f"{name}={','.join(named).replace(' ', '_')}")
         elif isinstance(value, list):
             words.append(f"{name}={len(value)}")
     return words
 
 
-def _judged(line: Line, heard: Heard, done: Sequence[Sequence[str]]) -> Verdict:
+def _judge_line(line: CorpusLine, reply: InteractionResult, entries: Sequence[Sequence[str]]) -> Verdict:
     def matches(item: str) -> bool:
         """Return whether a quoted item is in the reply, or an unquoted one matches an audit entry by prefixes."""
         if item.startswith('"'):
-            return item.strip('"').casefold() in heard.text.casefold()
+            return item.strip('"').casefold() in reply.text.casefold()
         kind, *words = item.split()
         return any(
             kind == entry[0] and all(any(own.startswith(word) for own in entry[1:]) for word in words)
-            for entry in done
+            for entry in entries
         )
 
-    acted = bool(done) or "] Undo" in heard.text  # Personal actions are not in the audit log.
+    acted = bool(entries) or "] Undo" in reply.text  # Personal actions are not in the audit log.
     if acted and line.never != "-" and any(map(matches, line.never.split(" | "))):
         return Verdict.NOT_MEANT
-    if acted or heard.ok:
+    if acted or reply.ok:
         if line.must == "-":
             return Verdict.NOT_MEANT if acted else Verdict.RIGHT
         if line.ask != "yes" and any(
@@ -203,7 +207,7 @@ def _judged(line: Line, heard: Heard, done: Sequence[Sequence[str]]) -> Verdict:
         ):
             return Verdict.RIGHT
         return Verdict.NOT_MEANT if acted else Verdict.ASKED
-    asks = heard.why is ErrorCode.INCOMPLETE or _OFFER.search(heard.text) is not None
+    asks = reply.error_code is ErrorCode.INCOMPLETE or _FOLLOW_UP_BUTTON.search(reply.text) is not None
     if line.must == "-" or (asks and line.ask != "no"):
         return Verdict.RIGHT
     return Verdict.ASKED if asks else Verdict.REFUSED
@@ -215,19 +219,19 @@ async def _main(arguments: Sequence[str]) -> None:
     )
     parser.add_argument("--only", default="", metavar="WORD", help="lines that have this word")
     parser.add_argument("--all", action="store_true", help="lists the lines that are right, too")
-    parser.add_argument("file", nargs="?", type=Path, default=TABLE, help="another table")
+    parser.add_argument("file", nargs="?", type=Path, default=CORPUS_PATH, help="another table")
     options = parser.parse_args(arguments)
-    table = read(options.file)
+    table = read_corpus(options.file)
     count: Counter[Verdict] = Counter()
     with TemporaryDirectory() as folder:
         empty = Path(folder) / "empty.db"
         database = Database(f"sqlite:///{empty}")
-        database.prepare()
+        database.ensure_schema()
         database.engine.dispose()
-        with closing(KeptFile(empty)) as kept:
-            for state, lines in table.by_state().items():
+        with closing(SqlitePool(empty)) as kept:
+            for state, lines in table.group_by_state().items():
                 selected = [line for line in lines if options.only in f"{line.id} {line.who}: {line.text}"]
-                for played in await play(table, state, selected, kept) if selected else ():
+                for played in await score_lines(table, state, selected, kept) if selected else ():
                     count[played.verdict] += 1
                     if options.all or played.verdict is not Verdict.RIGHT:
                         print(played)

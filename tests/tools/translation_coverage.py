@@ -10,51 +10,44 @@ so there is no list to maintain.
 """
 
 from __future__ import annotations
+
 import asyncio
 import re
 import sys
-from collections.abc import AsyncIterator
-from collections.abc import Iterable
-from collections.abc import Iterator
-from collections.abc import Sequence
+from collections.abc import AsyncIterator, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from babel.messages.catalog import Catalog
-from babel.messages.catalog import Message
-from babel.messages.pofile import write_po
-from adapters.console.play import perform
-from adapters.console.script import parse_script
-from adapters.email.gateway import OutgoingEmail
-from adapters.email.gateway import written
-from adapters.web.routes.public import Pages
-from bot.engine.platform import HttpRequest
-from bot.i18n import Text
-from bot.i18n import catalog
-from bot.models.interactions import Form
-from bot.models.interactions import MessageContent
-from bot.models.interactions import Response
-from bot.models.interactions import UserLocale
-from bot.rendering.formatter import PlainMarkup
-from bot.rendering.formatter import placeholders
-from bot.rendering.plain_text import plain_form
-from bot.rendering.plain_text import render_notification
-from bot.rendering.plain_text import render_plain_reply
-from bot.rendering.plain_text import render_plain_text
-from commands.locales.update import all_texts
-from commands.locales.update import read
-from commands.locales.update import texts_of
-from tests.support.harness import World
-from adapters.console.gateway import Message as ChannelPost
 
-MADE_UP = "ka"
+from babel.messages.catalog import Catalog, Message
+from babel.messages.pofile import write_po
+
+from adapters.console.gateway import RecordedMessage as ChannelPost
+from adapters.console.play import run_script_line
+from adapters.console.script import parse_script
+from adapters.email.gateway import OutgoingEmail, render_email
+from adapters.web.routes.public import PublicPages
+from bot.engine.platform import HttpRequest
+from bot.i18n import Text, catalog
+from bot.models.interactions import Form, MessageContent, Response, UserLocale
+from bot.rendering.formatter import PlainMarkup, extract_placeholders
+from bot.rendering.plain_text import (
+    render_notification,
+    render_plain_form,
+    render_plain_reply,
+    render_plain_text,
+)
+from commands.locales.update import build_template, get_message_id, read_catalog
+from tests.support.harness import World
+
+PSEUDO_LANGUAGE = "ka"
 """A language without a catalogue, whose dates have no Latin letters."""
-NUMBER = re.compile(r"⟦(\d+)⟧")
-Entry = tuple[str, str]
+MESSAGE_NUMBER = re.compile(r"⟦(\d+)⟧")
+MessageKey = tuple[str, str]
 """The context of a message and its English text, or its singular."""
 
-WEEK = """
+WEEK_SCRIPT = """
 ana: /group create "Lago" zone:Lima
 ana: /join government
 ben: /join civil society
@@ -98,109 +91,113 @@ ben: /poll "¿Otra vez?" asap
 """What members do in a typical week. A new translation starts with the messages that this shows."""
 
 
-class Ours(PlainMarkup):
+class LiteralOnlyMarkup(PlainMarkup):
     """A markup that omits user input and commands."""
 
-    def typed(self, text: str) -> str:
+    def render_user_text(self, text: str) -> str:
         """Omit user input."""
         return ""
 
-    def code(self, text: str, reader: UserLocale) -> str:
+    def render_code(self, text: str, locale: UserLocale) -> str:
         """Omit commands and short ids."""
         return ""
 
 
-class Seen(PlainMarkup):
+class MessageNumberMarkup(PlainMarkup):
     """A markup that reduces user input and commands to the messages in them, such as examples."""
 
-    def typed(self, text: str) -> str:
+    def render_user_text(self, text: str) -> str:
         """Keep only the message numbers in user input."""
-        return "".join(match[0] for match in NUMBER.finditer(text))
+        return "".join(match[0] for match in MESSAGE_NUMBER.finditer(text))
 
-    def code(self, text: str, reader: UserLocale) -> str:
+    def render_code(self, text: str, locale: UserLocale) -> str:
         """Keep only the message numbers in a command."""
-        return self.typed(text)
+        return self.render_user_text(text)
 
 
-class MadeUp:
+class PseudoLocale:
     """A catalogue directory that adds the pseudo-locale, and a record of the messages shown in it."""
 
     def __init__(self, folder: Path) -> None:
-        messages = [message for message in all_texts() if message.id]
-        self.texts = [entry(message) for message in messages]
+        messages = [message for message in build_template() if message.id]
+        self.message_keys = [get_message_key(message) for message in messages]
         """All messages, indexed by their number."""
-        self.read: dict[Entry, str] = {}
+        self.seen: dict[MessageKey, str] = {}
         """The messages shown so far, in order, each with the script line that first produced it."""
         self._folder = folder
         folder.mkdir(exist_ok=True)
         for language in catalog.list_languages()[1:]:
-            (folder / language).symlink_to(catalog.FOLDER / language)
-        file = folder / MADE_UP / catalog.FILE
+            (folder / language).symlink_to(catalog.LOCALES_DIR / language)
+        file = folder / PSEUDO_LANGUAGE / catalog.PO_FILE
         file.parent.mkdir(parents=True)
-        file.write_text("\n".join(_numbered(messages)), "utf-8")
+        file.write_text("\n".join(_iter_po_entries(messages)), "utf-8")
 
     @contextmanager
-    def spoken(self) -> Iterator[None]:
+    def activate(self) -> Iterator[None]:
         """Use this catalogue directory for the duration of a `with` block."""
-        previous, catalog.FOLDER = catalog.FOLDER, self._folder
+        previous, catalog.LOCALES_DIR = catalog.LOCALES_DIR, self._folder
         try:
             yield
         finally:
-            catalog.FOLDER = previous
+            catalog.LOCALES_DIR = previous
 
-    def hear(self, answer: Response | None, views: Iterable[MessageContent], line: str) -> str:
+    def record_output(self, response: Response | None, contents: Iterable[MessageContent], line: str) -> str:
         """Record the messages in some output, and return the remaining text, which is untranslatable."""
-        with self.spoken():
-            self.note(written_out(answer, views, Seen(), MADE_UP), line)
-            return NUMBER.sub(" ", written_out(answer, views, Ours(), MADE_UP))
+        with self.activate():
+            self.record_numbers(
+                render_output(response, contents, MessageNumberMarkup(), PSEUDO_LANGUAGE), line
+            )
+            return MESSAGE_NUMBER.sub(
+                " ", render_output(response, contents, LiteralOnlyMarkup(), PSEUDO_LANGUAGE)
+            )
 
-    def note(self, written: str, line: str) -> None:
+    def record_numbers(self, rendered: str, line: str) -> None:
         """Record the messages whose numbers occur in rendered text."""
-        for number in NUMBER.findall(written):
-            self.read.setdefault(self.texts[int(number)], line)
+        for number in MESSAGE_NUMBER.findall(rendered):
+            self.seen.setdefault(self.message_keys[int(number)], line)
 
 
-def _numbered(said: Sequence[Message]) -> Iterator[str]:
+def _iter_po_entries(messages: Sequence[Message]) -> Iterator[str]:
     yield 'msgid ""\nmsgstr "Plural-Forms: nplurals=1; plural=0;"\n'
-    for number, message in enumerate(said):
-        singular, *plurals = texts_of(message)
+    for number, message in enumerate(messages):
+        singular, *plurals = get_message_id(message)
         # Reorder the placeholders, because no message may rely on their English order.
         args = " ".join(
-            f"{{{name}}}" for name in sorted(placeholders(singular + "".join(plurals)), reverse=True)
+            f"{{{name}}}" for name in sorted(extract_placeholders(singular + "".join(plurals)), reverse=True)
         )
-        context = f"msgctxt {_quoted(message.context)}\n" if message.context else ""
-        plural = f"msgid_plural {_quoted(plurals[0])}\nmsgstr[0]" if plurals else "msgstr"
-        yield f'{context}msgid {_quoted(singular)}\n{plural} "⟦{number}⟧ {args}"\n'
+        context = f"msgctxt {_quote_po_string(message.context)}\n" if message.context else ""
+        plural = f"msgid_plural {_quote_po_string(plurals[0])}\nmsgstr[0]" if plurals else "msgstr"
+        yield f'{context}msgid {_quote_po_string(singular)}\n{plural} "⟦{number}⟧ {args}"\n'
 
 
-def _quoted(text: str) -> str:
+def _quote_po_string(text: str) -> str:
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n") + '"'
 
 
-Heard = tuple[str, Response | None, tuple[MessageContent, ...]]
+StepOutput = tuple[str, Response | None, tuple[MessageContent, ...]]
 """A script line, its response, and the messages that were posted or edited."""
 
 
-async def heard(world: World, script: str) -> AsyncIterator[Heard]:
+async def play_script(world: World, script: str) -> AsyncIterator[StepOutput]:
     """Run a script and yield the output of each line."""
     lines, errors = parse_script(script)
     assert not errors
     posted: list[MessageContent] = []
-    previous_callback = world.stage.recorder.on_change
+    previous_callback = world.simulation.recorder.on_change
 
     def capture(post: ChannelPost) -> None:
         previous_callback(post)
-        posted.append(post.view)
+        posted.append(post.content)
 
-    world.stage.recorder.on_change = capture
+    world.simulation.recorder.on_change = capture
     for line in lines:
-        await perform(world.stage, line)
-        yield line.said, world.stage.answer, tuple(posted)
+        await run_script_line(world.simulation, line)
+        yield line.text, world.simulation.last_response, tuple(posted)
         posted.clear()
 
 
-def written_out(
-    answer: Response | None, views: Iterable[MessageContent], markup: PlainMarkup, language: str = ""
+def render_output(
+    response: Response | None, contents: Iterable[MessageContent], markup: PlainMarkup, language: str = ""
 ) -> str:
     """Render a response, posts and their notifications, in `language` or else in each recipient's own."""
 
@@ -208,70 +205,83 @@ def written_out(
         return replace(locale, language=language) if language else locale
 
     parts = []
-    if isinstance(answer, Form):
+    if isinstance(response, Form):
         # Drop the last line, which is the command to type.
-        parts.append(plain_form(answer, override_language(answer.reader), markup=markup).rpartition("\n")[0])
-    elif answer is not None:
-        parts.append(render_plain_reply(answer, override_language(answer.reader), markup=markup))
-    for content in views:
-        localized = replace(content, reader=override_language(content.reader))
+        parts.append(
+            render_plain_form(response, override_language(response.locale), markup=markup).rpartition("\n")[0]
+        )
+    elif response is not None:
+        parts.append(render_plain_reply(response, override_language(response.locale), markup=markup))
+    for content in contents:
+        localized = replace(content, locale=override_language(content.locale))
         parts += (
-            render_plain_text(localized.blocks, localized.reader, markup=markup),
+            render_plain_text(localized.blocks, localized.locale, markup=markup),
             render_notification(localized, markup),
         )
     return "\n".join(parts)
 
 
-def frame_of_letters(reader: UserLocale) -> str:
+def render_email_layout(locale: UserLocale) -> str:
     """Render the fixed text that surrounds the content of every email."""
     label = Text("Open my inbox")
     email = OutgoingEmail(
-        to="", subject="", said=(), reader=reader, label=label, link="", stop="/", answers=("ana", "")
+        to="",
+        subject="",
+        blocks=(),
+        locale=locale,
+        label=label,
+        link="",
+        unsubscribe_url="/",
+        reply_to=("ana", ""),
     )
-    return written(email, "")[0]
+    return render_email(email, "")[0]
 
 
-async def page(world: World, address: str, language: str) -> str:
+async def fetch_public_page(world: World, address: str, language: str) -> str:
     """Request a public page in a language, and return its HTML."""
     request = HttpRequest("GET", address, {}, {"accept-language": language}, b"")
-    response = await Pages(world.app.engine, "https://forum.example.org").answer(request)
+    response = await PublicPages(world.app.engine, "https://forum.example.org").handle_request(request)
     assert response.status == 200, address
     return response.body.decode()
 
 
-async def read_in(world: World, script: str, pages: Iterable[str] = ()) -> dict[Entry, str]:
+async def collect_seen_messages(
+    world: World, script: str, pages: Iterable[str] = ()
+) -> dict[MessageKey, str]:
     """Return the messages that a script, the email layout and some pages show, each with its origin."""
     with TemporaryDirectory() as folder:
-        pseudo_locale = MadeUp(Path(folder))
-        async for line, response, contents in heard(world, script):
-            pseudo_locale.hear(response, contents, line)
-        with pseudo_locale.spoken():
-            pseudo_locale.note(frame_of_letters(UserLocale(MADE_UP)), "an e-mail")
+        pseudo_locale = PseudoLocale(Path(folder))
+        async for line, response, contents in play_script(world, script):
+            pseudo_locale.record_output(response, contents, line)
+        with pseudo_locale.activate():
+            pseudo_locale.record_numbers(render_email_layout(UserLocale(PSEUDO_LANGUAGE)), "an e-mail")
             for address in pages:
-                pseudo_locale.note(await page(world, address, MADE_UP), f"the page {address}")
-        return pseudo_locale.read
+                pseudo_locale.record_numbers(
+                    await fetch_public_page(world, address, PSEUDO_LANGUAGE), f"the page {address}"
+                )
+        return pseudo_locale.seen
 
 
-def entry(message: Message) -> Entry:
+def get_message_key(message: Message) -> MessageKey:
     """Return the context and English text of a catalogue entry."""
-    return message.context or "", texts_of(message)[0]
+    return message.context or "", get_message_id(message)[0]
 
 
-def lacks(language: str, wanted: Iterable[Entry]) -> list[Entry]:
+def list_missing_keys(language: str, keys: Iterable[MessageKey]) -> list[MessageKey]:
     """List those of the messages that have no translation in a language."""
-    messages = read(language) if language in catalog.list_languages() else ()
-    translated = {entry(message) for message in messages if message.string and all(message.string)}
-    return [key for key in wanted if key not in translated]
+    messages = read_catalog(language) if language in catalog.list_languages() else ()
+    translated = {get_message_key(message) for message in messages if message.string and all(message.string)}
+    return [key for key in keys if key not in translated]
 
 
-async def _in_world(script: str, pages: Iterable[str] = ()) -> dict[Entry, str]:
+async def _collect_in_new_world(script: str, pages: Iterable[str] = ()) -> dict[MessageKey, str]:
     with TemporaryDirectory() as folder:
         world = World(f"sqlite:///{folder}/convenor.db")
-        await world.stage.open()
+        await world.simulation.open()
         try:
-            return await read_in(world, script, pages)
+            return await collect_seen_messages(world, script, pages)
         finally:
-            await world.stage.close()
+            await world.simulation.close()
 
 
 def main(language: str) -> None:
@@ -279,12 +289,16 @@ def main(language: str) -> None:
     from tests.support.scenarios.french_month import MONTH, PAGES
 
     print("A week and a month are played first. This takes a minute or two.", file=sys.stderr)
-    week = asyncio.run(_in_world(WEEK))
-    month = {text: line for text, line in asyncio.run(_in_world(MONTH, PAGES)).items() if text not in week}
-    messages = {entry(message): message for message in all_texts()}
+    week = asyncio.run(_collect_in_new_world(WEEK_SCRIPT))
+    month = {
+        text: line
+        for text, line in asyncio.run(_collect_in_new_world(MONTH, PAGES)).items()
+        if text not in week
+    }
+    messages = {get_message_key(message): message for message in build_template()}
     missing = Catalog(locale=language, fuzzy=False)
     for step, seen in (("week", week), ("month", month)):
-        remaining = lacks(language, seen)
+        remaining = list_missing_keys(language, seen)
         print(f"{step}: {len(remaining)} texts to translate", file=sys.stderr)
         for key in remaining:
             message = messages[key]

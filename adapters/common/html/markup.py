@@ -11,23 +11,23 @@ from datetime import UTC, datetime
 from html import escape
 
 from bot.addresses import WEB_PLATFORM, AccountRef, ChannelRef, MessageRef
-from bot.framework.email_updates import GROUP_MARK
+from bot.framework.email_updates import GROUP_ID_MARK
 from bot.frozen import frozen
 from bot.i18n import DueDate, RelativeTime, ShortDate, ShortDay, Text
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import (
     PlainMarkup,
-    away,
-    day_of,
     format_date_with_city,
+    format_relative_date,
     format_short_date,
     format_text,
-    on_clock,
+    localize_datetime,
+    localize_day,
 )
 
 _PLAIN = PlainMarkup()
-_ID = re.compile(r"[A-Z]-[1-9][0-9]*(?:\.[0-9]+)*")
-_LINK = re.compile(r"https?://[^\s<>\"']*[^\s<>\"'.,:;!?)\]}]", re.IGNORECASE)
+_SHORT_ID = re.compile(r"[A-Z]-[1-9][0-9]*(?:\.[0-9]+)*")
+_URL = re.compile(r"https?://[^\s<>\"']*[^\s<>\"'.,:;!?)\]}]", re.IGNORECASE)
 
 
 def example(text: str) -> str:
@@ -42,25 +42,25 @@ class HtmlMarkup:
     Line breaks are kept. The caller converts them to `<br>` once the text is complete.
     """
 
-    at: str = ""
+    group_path: str = ""
     """The group's URL path, such as `/harmattan`. Short ids link to their pages below it."""
-    here: str = ""
+    current_id: str = ""
     """The short id of the entity on the current page, which is not linked to itself."""
-    line: Callable[[str], str] = example
+    render_command: Callable[[str], str] = example
     """Renders text that a chat user would be told to type."""
 
-    def words(self, text: str, reader: UserLocale) -> str:
+    def render_literal(self, text: str, locale: UserLocale) -> str:
         """Escape translated text."""
         return escape(text, quote=False) if "<" in text or "&" in text else text
 
-    def typed(self, text: str) -> str:
+    def render_user_text(self, text: str) -> str:
         """Escape user input, and turn its URLs into `nofollow` links."""
         if text.isalnum():  # Fast path: most input is a single name or word.
             return text
         if "://" not in text:
             return escape(text)
         written, position = [], 0
-        for match in _LINK.finditer(text):
+        for match in _URL.finditer(text):
             url = escape(match[0])
             written += [
                 escape(text[position : match.start()]),
@@ -69,77 +69,91 @@ class HtmlMarkup:
             position = match.end()
         return "".join((*written, escape(text[position:])))
 
-    def code(self, text: str, reader: UserLocale) -> str:
+    def render_code(self, text: str, locale: UserLocale) -> str:
         """Render a short id as a link to its page, and other code with `render_command`."""
-        if not _ID.fullmatch(text):
-            return self.line(text)
+        if not _SHORT_ID.fullmatch(text):
+            return self.render_command(text)
         isolated = f"<bdi>{text}</bdi>"
-        return f'<a href="{self.at}/{text}">{isolated}</a>' if self.at and text != self.here else isolated
+        return (
+            f'<a href="{self.group_path}/{text}">{isolated}</a>'
+            if self.group_path and text != self.current_id
+            else isolated
+        )
 
-    def bold(self, written: str) -> str:
+    def render_bold(self, rendered: str) -> str:
         """Wrap non-empty HTML in `<strong>`."""
-        return f"<strong>{written}</strong>" if written else ""
+        return f"<strong>{rendered}</strong>" if rendered else ""
 
-    def link(self, written: str, to: MessageRef | str) -> str:
+    def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Link HTML to a URL or to a page of this site.
 
         Chat messages and the current page are not linked.
         """
-        if isinstance(to, str):
-            return f'<a href="{escape(to)}">{written}</a>'
-        if to.channel.platform != WEB_PLATFORM or "<a " in written or (self.here and to.message == self.here):
-            return written
-        group = self.at[1:] if self.at and to.channel.channel[:1] == GROUP_MARK else to.channel.channel
-        path = "/".join(filter(None, ("", group, to.message)))
-        return f'<a href="/{escape(path)}">{written}</a>'
+        if isinstance(target, str):
+            return f'<a href="{escape(target)}">{rendered}</a>'
+        if (
+            target.channel.platform != WEB_PLATFORM
+            or "<a " in rendered
+            or (self.current_id and target.message == self.current_id)
+        ):
+            return rendered
+        group = (
+            self.group_path[1:]
+            if self.group_path and target.channel.channel[:1] == GROUP_ID_MARK
+            else target.channel.channel
+        )
+        path = "/".join(filter(None, ("", group, target.message)))
+        return f'<a href="/{escape(path)}">{rendered}</a>'
 
-    def mention(self, account: AccountRef) -> str:
+    def render_mention(self, account: AccountRef) -> str:
         """Render a mention as escaped plain text."""
-        return escape(_PLAIN.mention(account))
+        return escape(_PLAIN.render_mention(account))
 
-    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
+    def render_channel(self, channel: ChannelRef, locale: UserLocale) -> str:
         """Render a channel reference as escaped plain text."""
-        return escape(_PLAIN.channel(channel, reader))
+        return escape(_PLAIN.render_channel(channel, locale))
 
-    def moment(self, at: datetime, reader: UserLocale) -> str:
+    def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
         """Render a date and time as a `<time>` element."""
-        return _time(at, _PLAIN.moment(at, reader))
+        return _render_time(instant, _PLAIN.render_datetime(instant, locale))
 
-    def day(self, at: datetime, reader: UserLocale) -> str:
+    def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
         """Render a day as a `<time>` element."""
-        return _time(at, _PLAIN.day(at, reader), on_clock(at, reader)[0])
+        return _render_time(
+            instant, _PLAIN.render_long_date(instant, locale), localize_datetime(instant, locale)[0]
+        )
 
-    def date(self, date: ShortDate, reader: UserLocale) -> str:
+    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
         """Render a short date as a `<time>` element, such as "in 7 days: Tue 15 Dec, 18:00 in Accra"."""
-        text = format_date_with_city(date, reader)
+        text = format_date_with_city(date, locale)
         if isinstance(date, DueDate | ShortDay):
-            return _time(date.at, text, day_of(date, reader))
-        if isinstance(date, RelativeTime) and (distance := away(date, reader)):
-            text = format_text(Text("{distance}: {moment}", distance=distance, moment=text), reader, _PLAIN)
-        return _time(date.at, text)
+            return _render_time(date.instant, text, localize_day(date, locale))
+        if isinstance(date, RelativeTime) and (distance := format_relative_date(date, locale)):
+            text = format_text(Text("{distance}: {moment}", distance=distance, moment=text), locale, _PLAIN)
+        return _render_time(date.instant, text)
 
 
 class EmailMarkup(PlainMarkup):
     """Inline markup for the plain text part of an email."""
 
-    def date(self, date: ShortDate, reader: UserLocale) -> str:
+    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
         """Format a date with its city, because the recipient's time zone is unknown."""
-        return format_date_with_city(date, reader)
+        return format_date_with_city(date, locale)
 
-    def link(self, written: str, to: MessageRef | str) -> str:
+    def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Append the URL to the link text, unless the text already contains it."""
-        return f"{written} {to}" if isinstance(to, str) and to not in written else written
+        return f"{rendered} {target}" if isinstance(target, str) and target not in rendered else rendered
 
 
 class SubjectMarkup(PlainMarkup):
     """Inline markup for the subject of an email."""
 
-    def date(self, date: ShortDate, reader: UserLocale) -> str:
+    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
         """Format a date without its time of day."""
-        return format_short_date(date if isinstance(date, DueDate) else ShortDay(date.at), reader)
+        return format_short_date(date if isinstance(date, DueDate) else ShortDay(date.instant), locale)
 
 
-def _time(at: datetime, text: str, day: datetime | None = None) -> str:
+def _render_time(instant: datetime, text: str, day: datetime | None = None) -> str:
     """Render a `<time>` element. If `day` is given, its `datetime` attribute is that local date."""
-    iso_value = day.date().isoformat() if day else f"{at.astimezone(UTC).isoformat()[:16]}Z"
+    iso_value = day.date().isoformat() if day else f"{instant.astimezone(UTC).isoformat()[:16]}Z"
     return f'<time datetime="{iso_value}">{escape(text)}</time>'

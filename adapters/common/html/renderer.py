@@ -36,7 +36,7 @@ from bot.blocks import (
     Table,
     Tone,
 )
-from bot.framework.buttons import PICK
+from bot.framework.buttons import COMMAND_MENU_PATH
 from bot.framework.payloads import decode_payload, encode_payload
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDay, Text
@@ -44,11 +44,11 @@ from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import split_lines
 
-LONG = 90
+LONG_TITLE_LENGTH = 90
 """Length in characters from which a page title is set in smaller type."""
-_FEW = 3
+_MAX_NARROW_COLUMNS = 3
 """Table columns that fit the width of a phone."""
-OPENS = "opens"
+INLINE_FORM_ID = "opens"
 """The id of the form that the buttons inside running text submit."""
 _PLAIN = PlainMarkup()
 
@@ -65,7 +65,7 @@ class Html(str):
 EMPTY_HTML = Html("")
 
 
-def hidden_inputs(**values: str) -> Html:
+def render_hidden_inputs(**values: str) -> Html:
     """Render a hidden `<input>` for each keyword argument."""
     return Html(
         "".join(
@@ -75,61 +75,61 @@ def hidden_inputs(**values: str) -> Html:
     )
 
 
-def without_links(html: str) -> Html:
+def strip_links(html: str) -> Html:
     """Remove `<a>` and `<button>` tags, so that the HTML can be nested in a link or button."""
     return Html(re.sub(r"</?(?:a|button)\b[^>]*>", "", html))
 
 
-def _as_it_is(line: str) -> None:
+def _keep_as_code(line: str) -> None:
     return None
 
 
 @frozen(kw_only=True)
-class Renderer:
+class HtmlRenderer:
     """A renderer of blocks as HTML, for one locale and one page."""
 
-    reader: UserLocale
-    at: str = ""
+    locale: UserLocale
+    group_path: str = ""
     """The group's URL path, such as `/harmattan`."""
-    here: str = ""
+    current_id: str = ""
     """The short id of the entity that the page shows."""
-    hidden: Html = EMPTY_HTML
+    hidden_inputs: Html = EMPTY_HTML
     """Inputs to include in every form. Without them, as on public pages, no submit buttons are rendered."""
-    leads: Callable[[Button], str] = lambda button: ""
+    button_url: Callable[[Button], str] = lambda button: ""
     """Returns the URL of a button that only navigates, and "" for any other button."""
-    opens: Callable[[Button], bool] = lambda button: False
+    is_navigation: Callable[[Button], bool] = lambda button: False
     """Tells whether a button without a URL only opens something, and is therefore styled as a link."""
-    typed: Callable[[str], Button | LazyText | None] = _as_it_is
+    resolve_command: Callable[[str], Button | LazyText | None] = _keep_as_code
     """Returns the button or label that replaces text to be typed in a chat, or None to show it as code."""
-    form: Html = EMPTY_HTML
+    embedded_form: Html = EMPTY_HTML
     """The form to show in the `PageArea.FORM` section."""
 
-    def say(self, words: LazyText) -> str:
+    def render_text(self, text: LazyText) -> str:
         """Translate a text and render it as inline HTML."""
-        return format_text(words, self.reader, HtmlMarkup(self.at, self.here, self._line)).replace(
-            "\n", "<br>"
-        )
+        return format_text(
+            text, self.locale, HtmlMarkup(self.group_path, self.current_id, self._render_command)
+        ).replace("\n", "<br>")
 
-    def _line(self, line: str) -> str:
+    def _render_command(self, line: str) -> str:
         """Render a command in running text as a link, or as a button of the page's inline form."""
-        resolved = self.typed(line)
+        resolved = self.resolve_command(line)
         if resolved is None:
             return example(line)
         if not isinstance(resolved, Button):
-            return f"<strong>{self.say(resolved)}</strong>"
-        label = self.say(resolved.label)
-        if url := self.leads(resolved):
+            return f"<strong>{self.render_text(resolved)}</strong>"
+        label = self.render_text(resolved.label)
+        if url := self.button_url(resolved):
             return f'<a href="{escape(url)}">{label}</a>'
-        if not self.hidden:
+        if not self.hidden_inputs:
             return label
         target = escape(f"{resolved.path}?{urlencode(resolved.values)}")
-        return f'<button class="link" form="{OPENS}" name="open" value="{target}">{label}</button>'
+        return f'<button class="link" form="{INLINE_FORM_ID}" name="open" value="{target}">{label}</button>'
 
-    def label(self, words: LazyText) -> str:
+    def render_attribute(self, text: LazyText) -> str:
         """Translate a text and escape it, without tags, for use as an attribute value."""
-        return escape(format_text(words, self.reader, _PLAIN))
+        return escape(format_text(text, self.locale, _PLAIN))
 
-    def cards(self, blocks: Iterable[Block], level: int = 2) -> Html:
+    def render_blocks(self, blocks: Iterable[Block], level: int = 2) -> Html:
         """Render blocks in order, with their headings at the given level."""
         parts: list[str] = []
         in_list = False
@@ -142,75 +142,83 @@ class Renderer:
                 isinstance(block, ButtonRow)
                 and isinstance(previous, Select)
                 and previous.selected
-                and self.hidden
+                and self.hidden_inputs
             ):
-                parts[-1] = self._select(previous, block.buttons)
-            elif html := self._block(block, level):
+                parts[-1] = self._render_select(previous, block.buttons)
+            elif html := self._render_block(block, level):
                 parts.append(html)
             previous = block
         return Html("\n".join((*parts, "</ul>") if in_list else parts))
 
-    def page(
-        self, blocks: Sequence[Block], beside: Html | Markup = EMPTY_HTML, cited: Html = EMPTY_HTML
+    def render_page(
+        self, blocks: Sequence[Block], sidebar: Html | Markup = EMPTY_HTML, citation: Html = EMPTY_HTML
     ) -> Html:
         """Render blocks as the main content of a page, with the first block as its title.
 
-        The sidebar shows the `PageArea.BESIDE` section, or else the first field list, followed by
+        The sidebar shows the `PageArea.SIDEBAR` section, or else the first field list, followed by
         `sidebar`. The `citation` precedes that summary, or follows it while the entity is open.
         """
         rest = list(blocks)
-        top = [f'<p class="id"><bdi>{self.here}</bdi></p>'] if self.here else []
+        top = [f'<p class="id"><bdi>{self.current_id}</bdi></p>'] if self.current_id else []
         if rest and isinstance(first := rest[0], Heading | Paragraph | StatusLine):
-            top.append(self._title(first.line if isinstance(first, StatusLine) else first.text))
+            top.append(self._render_title(first.line if isinstance(first, StatusLine) else first.text))
             rest = rest[1:]
         if rest and isinstance(rest[0], StatusLine):
-            status = self._block(rest.pop(0), 2)
-            if vote := next((block for block in rest if _area(block) is PageArea.VOTE), None):
+            status = self._render_block(rest.pop(0), 2)
+            if vote := next((block for block in rest if _find_area(block) is PageArea.VOTE), None):
                 assert isinstance(vote, Heading)
-                vote_link = f'<a class="screen" href="#vote">{self.say(vote.text)}</a>'
+                vote_link = f'<a class="screen" href="#vote">{self.render_text(vote.text)}</a>'
                 status = f"{status.removesuffix('</p>')} {vote_link}</p>"
             top.append(status)
         elif rest and isinstance(lead := rest[0], Paragraph):
-            top.append(f'<p class="lead">{self.say(lead.text)}</p>')
+            top.append(f'<p class="lead">{self.render_text(lead.text)}</p>')
             rest = rest[1:]
-        summary = _take_beside(rest)
-        main = "\n".join(map(self._section, _sections(rest)))
-        if summary or beside:
-            label = self.label(Text("In short"))
+        summary = _pop_sidebar_blocks(rest)
+        main = "\n".join(map(self._render_section, _split_sections(rest)))
+        if summary or sidebar:
+            label = self.render_attribute(Text("In short"))
             is_open = any(isinstance(block, StatusLine) and block.tone is Tone.OPEN for block in blocks[:2])
-            sidebar_top = self.cards(summary) + cited if is_open else cited + self.cards(summary)
-            aside = f'<aside aria-label="{label}">{sidebar_top}{beside}</aside>'
+            sidebar_top = (
+                self.render_blocks(summary) + citation if is_open else citation + self.render_blocks(summary)
+            )
+            aside = f'<aside aria-label="{label}">{sidebar_top}{sidebar}</aside>'
             main = f'<div class="two"><div>{main}</div>\n{aside}</div>'
         return Html("\n".join((*top, main)))
 
-    def _section(self, blocks: Sequence[Block]) -> str:
-        match _area(blocks[0]):
+    def _render_section(self, blocks: Sequence[Block]) -> str:
+        match _find_area(blocks[0]):
             case PageArea.VOTE:
-                return f'<section class="card screen" id="vote">{self.cards(blocks)}</section>'
-            case PageArea.FORM if self.form:
-                return f'<section class="screen">{self.cards(blocks[:1])}{self.form}</section>'
+                return f'<section class="card screen" id="vote">{self.render_blocks(blocks)}</section>'
+            case PageArea.FORM if self.embedded_form:
+                return (
+                    f'<section class="screen">{self.render_blocks(blocks[:1])}{self.embedded_form}</section>'
+                )
             case PageArea.FORM:
-                return self.cards(blocks[1:])
+                return self.render_blocks(blocks[1:])
             case _:
-                return self.cards(blocks)
+                return self.render_blocks(blocks)
 
-    def _title(self, words: LazyText) -> str:
-        title = self.say(words)
-        return f'<h1 class="long">{title}</h1>' if len(title) >= LONG else f"<h1>{title}</h1>"
+    def _render_title(self, text: LazyText) -> str:
+        title = self.render_text(text)
+        return f'<h1 class="long">{title}</h1>' if len(title) >= LONG_TITLE_LENGTH else f"<h1>{title}</h1>"
 
-    def _block(self, block: Block, level: int) -> str:
-        render = self.say
+    def _render_block(self, block: Block, level: int) -> str:
+        render = self.render_text
         match block:
             case Heading():
                 return f"<h{level}>{render(block.text)}</h{level}>"
             case Paragraph():
                 return f"<p>{render(block.text)}</p>"
             case Footnote():
-                prefix = f"<bdi>{escape(block.id)}</bdi> · " if block.id and block.id != self.here else ""
+                prefix = (
+                    f"<bdi>{escape(block.short_id)}</bdi> · "
+                    if block.short_id and block.short_id != self.current_id
+                    else ""
+                )
                 return f'<p class="small">{prefix}{render(block.text)}</p>'
             case StatusLine():
                 style = f"lead tone {block.tone}" if block.tone else "lead"
-                word = f'<span class="state">{render(block.word)}</span> ' if block.word else ""
+                word = f'<span class="state">{render(block.label)}</span> ' if block.label else ""
                 return f'<p class="{style}">{word}{render(block.text)}</p>'
             case FieldList():
                 rows = (
@@ -219,11 +227,13 @@ class Renderer:
                 )
                 return f'<dl class="facts">{"".join(rows)}</dl>'
             case Breakdown():
-                return self._breakdown(block)
+                return self._render_breakdown(block)
             case Table():
-                return self._table(block)
-            case Quote(copied=True):  # The text is meant to be copied elsewhere.
-                return replace(self, typed=_as_it_is)._block(replace(block, copied=False), level)
+                return self._render_table(block)
+            case Quote(is_copyable=True):  # The text is meant to be copied elsewhere.
+                return replace(self, resolve_command=_keep_as_code)._render_block(
+                    replace(block, is_copyable=False), level
+                )
             case Quote(text, None):
                 return f'<blockquote class="text" dir="auto">{render(text)}</blockquote>'
             case Quote(text, author):
@@ -231,203 +241,217 @@ class Renderer:
                 byline = f"<p><strong>{render(author)}</strong></p>"
                 return f'<div class="say">{byline}<p dir="auto">{render(text)}</p></div>'
             case Expandable():
-                body = self.cards(block.blocks, level + 1)
+                body = self.render_blocks(block.blocks, level + 1)
                 return f"<details><summary>{render(block.button.label)}</summary>{body}</details>"
             case Divider():
                 return "<hr>"
             case ListItem():
-                return self._entry(block)
+                return self._render_list_item(block)
             case ButtonRow():
-                return self._buttons(block.buttons)
+                return self._render_buttons(block.buttons)
             case Select(path=path):
-                return self._menu(block) if path == PICK else self._select(block)
+                return self._render_menu(block) if path == COMMAND_MENU_PATH else self._render_select(block)
             case _:
                 assert_never(block)
 
-    def _entry(self, entry: ListItem) -> str:
+    def _render_list_item(self, item: ListItem) -> str:
         """Render a list item. A pending item shows its buttons instead of a date."""
-        title = self.say(entry.title)
-        group_path = f"/{entry.address}" if entry.address else self.at
-        url = escape(f"{group_path}/{entry.id}") if group_path and entry.id else ""
-        if link := url or (entry.shown_by and escape(self.leads(entry.shown_by))):
-            title = f'<a href="{link}">{without_links(title)}</a>'
+        title = self.render_text(item.title)
+        group_path = f"/{item.group_address}" if item.group_address else self.group_path
+        url = escape(f"{group_path}/{item.short_id}") if group_path and item.short_id else ""
+        if link := url or (item.show_button and escape(self.button_url(item.show_button))):
+            title = f'<a href="{link}">{strip_links(title)}</a>'
         parts = [f'<p class="title">{title}</p>']
-        if entry.id and not entry.buttons:
-            day = self.say(Text("{day}", day=ShortDay(entry.on or entry.at)))
-            parts.insert(0, f'<p class="id"><bdi>{escape(entry.id)}</bdi> · {day}</p>')
-        if text := self.say(entry.text):
+        if item.short_id and not item.buttons:
+            day = self.render_text(Text("{day}", day=ShortDay(item.display_date or item.created_at)))
+            parts.insert(0, f'<p class="id"><bdi>{escape(item.short_id)}</bdi> · {day}</p>')
+        if text := self.render_text(item.text):
             parts.append(f"<p>{text}</p>")
-        match entry.buttons:
+        match item.buttons:
             case (Button(style=ButtonStyle.PRIMARY) as button,) if url:
-                label = self.say(button.label)
-                parts.append(f'<p><a class="go" href="{url}"{self._named(button)}>{label}</a></p>')
+                label = self.render_text(button.label)
+                parts.append(
+                    f'<p><a class="go" href="{url}"{self._render_aria_label(button)}>{label}</a></p>'
+                )
             case buttons:
-                parts.append(self._buttons(buttons))
+                parts.append(self._render_buttons(buttons))
         return f"<li>{''.join(parts)}</li>"
 
     # Charts and tables
 
-    def _breakdown(self, block: Breakdown) -> str:
+    def _render_breakdown(self, block: Breakdown) -> str:
         """Render a bar chart with one row per group. Each bar is as long as the group's eligible voters."""
-        eligible_counts = block.seats or (0,) * len(block.rows)
+        eligible_counts = block.eligible or (0,) * len(block.rows)
         lengths = [
             max(sum(numbers), eligible)
             for (_, numbers), eligible in zip(block.rows, eligible_counts, strict=True)
         ]
-        max_length, against_index = max(lengths, default=0) or 1, len(block.parts) - block.neutral - 1
+        max_length, against_index = (
+            max(lengths, default=0) or 1,
+            len(block.categories) - block.neutral_count - 1,
+        )
         rows = "".join(
-            f'<tr><th scope="row">{self.say(label)}</th>'
-            f'<td aria-hidden="true">{_bar(numbers, length, max_length, against_index)}</td>'
-            f"<td>{self._counted(block.parts, numbers)}</td></tr>"
+            f'<tr><th scope="row">{self.render_text(label)}</th>'
+            f'<td aria-hidden="true">{_render_bar(numbers, length, max_length, against_index)}</td>'
+            f"<td>{self._render_counts(block.categories, numbers)}</td></tr>"
             for (label, numbers), length in zip(block.rows, lengths, strict=True)
         )
-        legend = self._key(block.parts, against_index) if block.seats else ""
+        legend = self._render_legend(block.categories, against_index) if block.eligible else ""
         return f'<table class="fold"><tbody>{rows}</tbody></table>{legend}'
 
-    def _key(self, parts: Sequence[LazyText], against: int) -> str:
+    def _render_legend(self, parts: Sequence[LazyText], against_index: int) -> str:
         """Render the legend for a bar's segments and its empty remainder."""
         samples = ((*(int(index == part) for index in range(len(parts))),) for part in range(len(parts) + 1))
         entries = zip(samples, (*parts, Text("not voted")), strict=True)
         items = "".join(
-            f"<li>{_bar(numbers, 1, 1, against)}{self.say(label)}</li>" for numbers, label in entries
+            f"<li>{_render_bar(numbers, 1, 1, against_index)}{self.render_text(label)}</li>"
+            for numbers, label in entries
         )
         return f'<ul class="key" aria-hidden="true">{items}</ul>'
 
-    def _counted(self, parts: Sequence[LazyText], numbers: Sequence[int]) -> str:
+    def _render_counts(self, parts: Sequence[LazyText], numbers: Sequence[int]) -> str:
         if len(parts) == 1:
-            return self.say(Text("{n}", n=numbers[0]))
+            return self.render_text(Text("{n}", n=numbers[0]))
         counts = (
-            self.say(Text("{n} {part}", n=number, part=part))
+            self.render_text(Text("{n} {part}", n=number, part=part))
             for part, number in zip(parts, numbers, strict=True)
             if number or not any(numbers)
         )
         return ", ".join(counts)
 
-    def _table(self, block: Table) -> str:
-        head = "".join(f'<th scope="col">{self.say(cell)}</th>' for cell in block.head)
+    def _render_table(self, block: Table) -> str:
+        head = "".join(f'<th scope="col">{self.render_text(cell)}</th>' for cell in block.header)
         tags = (
-            [f'<td data-head="{self.label(cell)}">' for cell in block.head[1:]]
-            if block.folds
+            [f'<td data-head="{self.render_attribute(cell)}">' for cell in block.header[1:]]
+            if block.is_stackable
             else repeat("<td>")
         )
         rows = ""
         for first, *others in block.rows:
-            cells = "".join(f"{tag}{self.say(cell)}</td>" for tag, cell in zip(tags, others, strict=False))
-            rows += f'<tr><th scope="row">{self.say(first)}</th>{cells}</tr>'
-        opening = '<table class="fold">' if block.folds else "<table>"
+            cells = "".join(
+                f"{tag}{self.render_text(cell)}</td>" for tag, cell in zip(tags, others, strict=False)
+            )
+            rows += f'<tr><th scope="row">{self.render_text(first)}</th>{cells}</tr>'
+        opening = '<table class="fold">' if block.is_stackable else "<table>"
         table = f"{opening}<thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>"
-        label = ", ".join(map(self.label, block.head))
-        style = "wide many" if len(block.head) > _FEW else "wide"
+        label = ", ".join(map(self.render_attribute, block.header))
+        style = "wide many" if len(block.header) > _MAX_NARROW_COLUMNS else "wide"
         return f'<div class="{style}" role="region" tabindex="0" aria-label="{label}">{table}</div>'
 
     # Buttons and menus
 
-    def _form(self, inside: str, style: str = "") -> str:
-        if not self.hidden:
+    def _render_form(self, body: str, css_class: str = "") -> str:
+        if not self.hidden_inputs:
             return ""
-        class_attribute = f' class="{style}"' if style else ""
-        return f'<form{class_attribute} method="post" action="/do">{self.hidden}{inside}</form>'
+        class_attribute = f' class="{css_class}"' if css_class else ""
+        return f'<form{class_attribute} method="post" action="/do">{self.hidden_inputs}{body}</form>'
 
-    def _buttons(self, buttons: Sequence[Button]) -> str:
+    def _render_buttons(self, buttons: Sequence[Button]) -> str:
         """Render a row of buttons.
 
         A button that only navigates becomes a link, or a search field if one of its values is empty.
         """
         links, search_forms, submits = [], [], []
         for button in buttons:
-            if button.to is not None:
+            if button.link_target is not None:
                 continue  # The button links to a chat message.
-            url = escape(self.leads(button))
+            url = escape(self.button_url(button))
             missing_param = next((name for name, value in button.values if not value), "")
             if not url:
-                submits.append(self._button(button))
+                submits.append(self._render_button(button))
             elif missing_param:
-                search_forms.append(self._search(button, url, missing_param))
+                search_forms.append(self._render_search_form(button, url, missing_param))
             else:
                 style = ' class="go"' if button.style is ButtonStyle.PRIMARY else ""
-                links.append(f'<a{style} href="{url}">{self.say(button.label)}</a>')
+                links.append(f'<a{style} href="{url}">{self.render_text(button.label)}</a>')
         row = f"<p>{' · '.join(links)}</p>" if links else ""
-        return "".join((*search_forms, row, self._form("".join(submits), "row") if submits else ""))
+        return "".join((*search_forms, row, self._render_form("".join(submits), "row") if submits else ""))
 
-    def _search(self, button: Button, to: str, name: str) -> str:
-        label = self.label(button.label)
-        placeholder = self.label(button.about or button.label)
+    def _render_search_form(self, button: Button, url: str, name: str) -> str:
+        label = self.render_attribute(button.label)
+        placeholder = self.render_attribute(button.subject or button.label)
         field = (
             f'<input type="search" name="{name}" aria-label="{placeholder}" '
             f'placeholder="{placeholder}" maxlength="100">'
         )
-        return f'<form class="row screen" role="search" action="{to}">{field}<button>{label}</button></form>'
+        return f'<form class="row screen" role="search" action="{url}">{field}<button>{label}</button></form>'
 
-    def _button(self, button: Button) -> str:
+    def _render_button(self, button: Button) -> str:
         """Render a submit button.
 
         Options of a question look alike, a primary button is filled, and navigation is styled as a link.
         """
         style = ' class="go"' if button.style is ButtonStyle.PRIMARY else ""
-        if not style and self.opens(button):
+        if not style and self.is_navigation(button):
             style = ' class="link"'
         payload = escape(encode_payload(button.path, button.values))
-        aria_label = self._named(button)
-        return f'<button{style} name="press" value="{payload}"{aria_label}>{self.say(button.label)}</button>'
+        aria_label = self._render_aria_label(button)
+        return f'<button{style} name="press" value="{payload}"{aria_label}>{self.render_text(button.label)}</button>'
 
-    def _named(self, button: Button) -> str:
+    def _render_aria_label(self, button: Button) -> str:
         """Render an `aria-label` for screen reader users, who hear the button without its context."""
-        if button.about is None:
+        if button.subject is None:
             return ""
-        text = Text("{label}: {about}", label=button.label, about=button.about)
-        return f' aria-label="{self.label(text)}"'
+        text = Text("{label}: {about}", label=button.label, about=button.subject)
+        return f' aria-label="{self.render_attribute(text)}"'
 
-    def _menu(self, menu: Select) -> str:
+    def _render_menu(self, menu: Select) -> str:
         """Render a menu of commands as a list, so that each takes a single click."""
         items = []
         for option in menu.options:
             path, values = decode_payload(option.value)
             button = Button(option.label, path, tuple(values.items()))
-            url = escape(self.leads(button))
-            items.append(f'<a href="{url}">{self.say(button.label)}</a>' if url else self._button(button))
+            url = escape(self.button_url(button))
+            items.append(
+                f'<a href="{url}">{self.render_text(button.label)}</a>'
+                if url
+                else self._render_button(button)
+            )
         list_items = "".join(f"<li>{item}</li>" for item in items)
-        return self._form(f'<p class="small">{self.say(menu.label)}</p><ul class="menu">{list_items}</ul>')
+        return self._render_form(
+            f'<p class="small">{self.render_text(menu.label)}</p><ul class="menu">{list_items}</ul>'
+        )
 
-    def _select(self, select: Select, actions: Sequence[Button] = ()) -> str:
+    def _render_select(self, select: Select, actions: Sequence[Button] = ()) -> str:
         """Render all options as radio buttons, or as checkboxes where several may be selected.
 
         `actions` are further submit buttons of the same form, so they act on what the user has selected.
         """
-        input_type = 'type="checkbox"' if select.most > 1 else 'type="radio" required'
+        input_type = 'type="checkbox"' if select.max_selected > 1 else 'type="radio" required'
         options = "".join(
             f'<label class="pick"><input {input_type} name="pick" value="{escape(option.value)}"'
             f"{' checked' if option.value == select.selected else ''}>"
-            f"<span>{self.say(option.label)}{self._about(option.about)}</span></label>"
+            f"<span>{self.render_text(option.label)}{self._render_description(option.description)}</span></label>"
             for option in select.options
         )
 
         def submit(button: Button, style: str = "") -> str:
             values = tuple(value for value in button.values if value[0] != select.param)
             payload = escape(encode_payload(button.path, values, select.param))
-            return f'<button{style} name="select" value="{payload}">{self.say(button.label)}</button>'
+            return f'<button{style} name="select" value="{payload}">{self.render_text(button.label)}</button>'
 
         label = Text("Show summary") if select.selected else Text("Send")
         buttons = " ".join(
-            (submit(replace(select.asking, label=label), ' class="go"'), *map(submit, actions))
+            (submit(replace(select.form_button, label=label), ' class="go"'), *map(submit, actions))
         )
-        return self._form(
-            f"<fieldset><legend>{self.say(select.label)}</legend>{options}</fieldset>"
+        return self._render_form(
+            f"<fieldset><legend>{self.render_text(select.label)}</legend>{options}</fieldset>"
             f'<p class="row">{buttons}</p>'
         )
 
-    def _about(self, words: LazyText | None) -> str:
-        return f"<small>{self.say(words)}</small>" if words is not None else ""
+    def _render_description(self, text: LazyText | None) -> str:
+        return f"<small>{self.render_text(text)}</small>" if text is not None else ""
 
 
-def _area(block: Block) -> PageArea | None:
+def _find_area(block: Block) -> PageArea | None:
     return block.area if isinstance(block, Heading) else None
 
 
-def _sections(blocks: Iterable[Block]) -> list[list[Block]]:
+def _split_sections(blocks: Iterable[Block]) -> list[list[Block]]:
     """Split blocks at each heading. A divider that ends a page area also splits, and is dropped."""
     sections: list[list[Block]] = [[]]
     for block in blocks:
-        if isinstance(block, Divider) and sections[-1] and _area(sections[-1][0]):
+        if isinstance(block, Divider) and sections[-1] and _find_area(sections[-1][0]):
             sections.append([])
         elif isinstance(block, Heading):
             sections.append([block])
@@ -436,11 +460,11 @@ def _sections(blocks: Iterable[Block]) -> list[list[Block]]:
     return [section for section in sections if section]
 
 
-def _take_beside(blocks: list[Block]) -> list[Block]:
+def _pop_sidebar_blocks(blocks: list[Block]) -> list[Block]:
     """Remove the sidebar's blocks from `blocks`, and return them."""
-    start = next((index for index, block in enumerate(blocks) if _area(block) is PageArea.BESIDE), None)
+    start = next((index for index, block in enumerate(blocks) if _find_area(block) is PageArea.SIDEBAR), None)
     if start is not None:
-        end = start + len(_sections(blocks[start:])[0])
+        end = start + len(_split_sections(blocks[start:])[0])
     else:
         field_list_index = next(
             (index for index, block in enumerate(blocks) if isinstance(block, FieldList)), None
@@ -454,7 +478,7 @@ def _take_beside(blocks: list[Block]) -> list[Block]:
     return sidebar
 
 
-def first_line(blocks: Iterable[Block]) -> LazyText:
+def get_title(blocks: Iterable[Block]) -> LazyText:
     """Return the first heading, paragraph, status line or quoted line, or "Inbox" if there is none."""
     for block in blocks:
         if isinstance(block, Heading | Paragraph):
@@ -466,15 +490,15 @@ def first_line(blocks: Iterable[Block]) -> LazyText:
     return Text("Inbox")
 
 
-def form_button(blocks: Iterable[Block]) -> Button | None:
+def find_form_button(blocks: Iterable[Block]) -> Button | None:
     """Return the button whose form is embedded in the page, or None."""
-    for heading, *others in _sections(blocks):
-        if _area(heading) is PageArea.FORM and others and isinstance(others[0], ButtonRow):
+    for heading, *others in _split_sections(blocks):
+        if _find_area(heading) is PageArea.FORM and others and isinstance(others[0], ButtonRow):
             return others[0].buttons[0]
     return None
 
 
-def _bar(numbers: Sequence[int], length: int, most: int, against: int) -> str:
+def _render_bar(numbers: Sequence[int], length: int, max_length: int, against_index: int) -> str:
     """Render a stacked bar as SVG.
 
     Args:
@@ -488,13 +512,13 @@ def _bar(numbers: Sequence[int], length: int, most: int, against: int) -> str:
         start = 0
         for index, number in enumerate(numbers):
             if number:
-                style = "for" if not index else "against" if index == against else "apart"
+                style = "for" if not index else "against" if index == against_index else "apart"
                 size = 'y="2" height="6"' if style == "apart" else 'height="10"'
                 yield f'<rect class="{style}" x="{start}" width="{number}" {size}/>'
             start += number
 
     return (
-        f'<svg class="bar" viewBox="0 0 {most} 10" preserveAspectRatio="none">'
+        f'<svg class="bar" viewBox="0 0 {max_length} 10" preserveAspectRatio="none">'
         f'<rect class="rest" width="{length}" height="10" vector-effect="non-scaling-stroke"/>'
         f"{''.join(render_segments())}</svg>"
     )

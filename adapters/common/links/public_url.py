@@ -24,29 +24,29 @@ from bot.settings import Settings
 
 log = logging.getLogger(__name__)
 
-PROOF: Final = "/.well-known/convenor"
+PROBE_PATH: Final = "/.well-known/convenor"
 """The page that returns this installation's identifier, followed by `_VERIFIED` once the URL is verified."""
-PATIENCE: Final = 5.0
-PAUSE: Final = 15.0
-_KNOWN: Final = "known"
-_SPACE, _KEY = "public address", "works"
-_LOCAL_ENDINGS: Final = (".localhost", ".local", ".lan", ".internal", ".home.arpa")
-_MAIL_PORTS: Final = (None, 25, 465, 587, 2525)
-_SET: Final = (
+PROBE_TIMEOUT_SECONDS: Final = 5.0
+PROBE_INTERVAL_SECONDS: Final = 15.0
+_VERIFIED: Final = "known"
+_VAULT_NAMESPACE, _VAULT_KEY = "public address", "works"
+_LOCAL_SUFFIXES: Final = (".localhost", ".local", ".lan", ".internal", ".home.arpa")
+_SMTP_PORTS: Final = (None, 25, 465, 587, 2525)
+_SET_URL_HINT: Final = (
     "Set CONVENOR_WEB_URL to an address that everybody can open, such as https://decisions.example.org."
 )
 
 
-def is_local(url: str) -> bool:
+def is_local_url(url: str) -> bool:
     """Return whether the URL's host is valid only on one machine or private network."""
     host = (urlsplit(url).hostname or "").rstrip(".")
     try:
         return not ip_address(host).is_global
     except ValueError:
-        return "." not in host or host.endswith(_LOCAL_ENDINGS)
+        return "." not in host or host.endswith(_LOCAL_SUFFIXES)
 
 
-def is_loopback(url: str) -> bool:
+def is_loopback_url(url: str) -> bool:
     """Return whether the URL's host is this machine's loopback interface."""
     return urlsplit(url).hostname in ("127.0.0.1", "localhost", "::1")
 
@@ -57,7 +57,7 @@ def get_listening_url(settings: Settings) -> str:
     return f"http://{host}:{settings.web_port}"
 
 
-def is_trial(settings: Settings) -> bool:
+def is_trial_setup(settings: Settings) -> bool:
     """Return whether the settings describe a local trial.
 
     A trial has a local web URL, and an email catcher on this machine. Real SMTP servers are recognised by
@@ -66,24 +66,30 @@ def is_trial(settings: Settings) -> bool:
     if settings.web_url is None or settings.smtp_url is None:
         return False
     smtp_url = settings.smtp_url.get_secret_value()
-    return is_loopback(smtp_url) and urlsplit(smtp_url).port not in _MAIL_PORTS and is_local(settings.web_url)
+    return (
+        is_loopback_url(smtp_url)
+        and urlsplit(smtp_url).port not in _SMTP_PORTS
+        and is_local_url(settings.web_url)
+    )
 
 
-class PublicAddress:
+class PublicUrlMonitor:
     """A monitor that verifies the public URL, and tells the link signer whether it is reachable."""
 
     def __init__(self, settings: Settings, links: LinkSigner) -> None:
         self._settings, self._links = settings, links
-        self._mark = links.mark("public address")
+        self._installation_id = links.make_digest("public address")
         self._visited = asyncio.Event()
-        self.can_work = settings.web_url is not None and not is_local(settings.web_url)
+        self.is_public = settings.web_url is not None and not is_local_url(settings.web_url)
         """Whether a URL is configured and is not a local one."""
-        links.unreachable = None if is_trial(settings) or not settings.mails else self._why_not()
+        links.unreachable_reason = (
+            None if is_trial_setup(settings) or not settings.can_send_email else self._describe_problem()
+        )
 
-    def _why_not(self) -> LazyText:
+    def _describe_problem(self) -> LazyText:
         if self._settings.web_url is None:
             return Text("This server has no public address yet, so nobody could open an invitation.")
-        if not self.can_work:
+        if not self.is_public:
             return Text(
                 "People elsewhere cannot open {url}, so nobody could open an invitation.", url=self._links.url
             )
@@ -91,84 +97,99 @@ class PublicAddress:
             "Invitations wait until {url} was opened from outside. Try it on your phone.", url=self._links.url
         )
 
-    async def proof(self, arrived: HttpRequest) -> HttpResponse:
+    async def handle_probe(self, http_request: HttpRequest) -> HttpResponse:
         """Respond with this installation's identifier, and whether the URL is verified."""
-        verified = _KNOWN if self._links.unreachable is None else ""
-        return HttpResponse(200, f"{self._mark} {verified}".encode(), headers={"Cache-Control": "no-store"})
+        verified = _VERIFIED if self._links.unreachable_reason is None else ""
+        return HttpResponse(
+            200, f"{self._installation_id} {verified}".encode(), headers={"Cache-Control": "no-store"}
+        )
 
-    def noting(self, answer: HttpHandler) -> HttpHandler:
+    def wrap_handler(self, handler: HttpHandler) -> HttpHandler:
         """Wrap a request handler so that a request from the internet verifies the public URL."""
 
         async def wrapper(http_request: HttpRequest) -> HttpResponse:
-            if self._links.unreachable is not None and self.can_work and self._is_from_outside(http_request):
-                self._links.unreachable = None
+            if (
+                self._links.unreachable_reason is not None
+                and self.is_public
+                and self._is_from_internet(http_request)
+            ):
+                self._links.unreachable_reason = None
                 self._visited.set()
-            return await answer(http_request)
+            return await handler(http_request)
 
         return wrapper
 
-    def _is_from_outside(self, arrived: HttpRequest) -> bool:
+    def _is_from_internet(self, http_request: HttpRequest) -> bool:
         """Check the client address as well as the host name, which may resolve only on the local network."""
-        is_public_host = arrived.headers.get("host", "").lower() == urlsplit(self._links.url).netloc.lower()
-        return is_public_host and bool(arrived.address) and ip_address(arrived.address).is_global
+        is_public_host = (
+            http_request.headers.get("host", "").lower() == urlsplit(self._links.url).netloc.lower()
+        )
+        return (
+            is_public_host
+            and bool(http_request.client_address)
+            and ip_address(http_request.client_address).is_global
+        )
 
-    async def watch(self, vault: Vault) -> None:
+    async def verify(self, vault: Vault) -> None:
         """Probe the public URL until it is verified, and store the result in the vault.
 
         A later outage does not delay invitations, because their links work again once it ends.
         """
-        if self._links.unreachable is None or not self.can_work:
+        if self._links.unreachable_reason is None or not self.is_public:
             return
         with suppress(UnavailableError):
-            if await vault.get(_SPACE, _KEY) == self._links.url:
-                self._links.unreachable = None
+            if await vault.get(_VAULT_NAMESPACE, _VAULT_KEY) == self._links.url:
+                self._links.unreachable_reason = None
                 return
         last_logged = None
-        while not self._visited.is_set() and (problem := await self._fetch()) is not None:
-            if problem.found != last_logged:
+        while not self._visited.is_set() and (problem := await self._probe()) is not None:
+            if problem.finding != last_logged:
                 log.warning(
                     "No invitation leaves: %s. %s",
-                    problem.found,
-                    problem.mend,
+                    problem.finding,
+                    problem.remedy,
                     extra={"action": "unreachable"},
                 )
-            last_logged = problem.found
+            last_logged = problem.finding
             with suppress(TimeoutError):
-                await asyncio.wait_for(self._visited.wait(), PAUSE)
-        self._links.unreachable = None
+                await asyncio.wait_for(self._visited.wait(), PROBE_INTERVAL_SECONDS)
+        self._links.unreachable_reason = None
         with suppress(UnavailableError):
-            await vault.put(_SPACE, _KEY, self._links.url)
+            await vault.put(_VAULT_NAMESPACE, _VAULT_KEY, self._links.url)
 
     async def check(self) -> CheckResult:
         """Probe the public URL once, and report the result for `convenor check`."""
         url = self._settings.web_url
-        if is_trial(self._settings):
+        if is_trial_setup(self._settings):
             return CheckResult("address", f"{url} is for a trial: e-mails stay on this machine")
-        if not self.can_work:
+        if not self.is_public:
             message = f"people elsewhere cannot open {url}" if url else "is not set"
-            return CheckResult("address", f"{message}, so no invitation leaves", _SET)
-        problem = await self._fetch()
-        if problem is not None and problem.about == "network":
+            return CheckResult("address", f"{message}, so no invitation leaves", _SET_URL_HINT)
+        problem = await self._probe()
+        if problem is not None and problem.subject == "network":
             with suppress(ClientError, TimeoutError, OSError):
-                if await _read(get_listening_url(self._settings)) == f"{self._mark} {_KNOWN}":
-                    message = f"it has worked from outside, but {problem.found}. Try it on a phone"
-                    return CheckResult("address", message, unsure=True)
+                if (
+                    await _fetch_probe_page(get_listening_url(self._settings))
+                    == f"{self._installation_id} {_VERIFIED}"
+                ):
+                    message = f"it has worked from outside, but {problem.finding}. Try it on a phone"
+                    return CheckResult("address", message, is_inconclusive=True)
         if problem is not None:
-            return CheckResult("address", problem.found, problem.mend)
+            return CheckResult("address", problem.finding, problem.remedy)
         if self._links.url.startswith("http:"):
             return CheckResult(
                 "address", f"{url} is not encrypted", "Put a proxy with a certificate before it: https://."
             )
         return CheckResult("address", f"{url} leads here, with a good certificate")
 
-    async def _fetch(self) -> CheckResult | None:
+    async def _probe(self) -> CheckResult | None:
         """Return the problem with the public URL, or None if it works.
 
         Problems that may affect only this machine have the subject "network".
         """
         url, host = self._links.url, urlsplit(self._links.url).hostname or ""
         try:
-            body = await _read(url)
+            body = await _fetch_probe_page(url)
             addresses = await asyncio.get_running_loop().getaddrinfo(host, None)
         except ClientConnectorDNSError:
             return CheckResult(
@@ -182,7 +203,7 @@ class PublicAddress:
                 "Start Convenor and the proxy, and open ports 80 and 443. Then open the address on a phone."
             )
             return CheckResult("network", f"{url} does not answer this machine", remedy)
-        if body.partition(" ")[0] != self._mark:
+        if body.partition(" ")[0] != self._installation_id:
             remedy = "Start Convenor. Let the name lead to this machine, and the proxy to Convenor."
             return CheckResult("proxy", f"something else than this Convenor answers at {url}", remedy)
         if not any(ip_address(str(address[4][0]).partition("%")[0]).is_global for address in addresses):
@@ -191,9 +212,9 @@ class PublicAddress:
         return None
 
 
-async def _read(url: str) -> str:
+async def _fetch_probe_page(url: str) -> str:
     async with (
-        ClientSession(timeout=ClientTimeout(total=PATIENCE)) as session,
-        session.get(f"{url}{PROOF}", allow_redirects=False) as response,
+        ClientSession(timeout=ClientTimeout(total=PROBE_TIMEOUT_SECONDS)) as session,
+        session.get(f"{url}{PROBE_PATH}", allow_redirects=False) as response,
     ):
         return (await response.content.read(100)).decode(errors="replace")

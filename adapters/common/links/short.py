@@ -8,14 +8,16 @@ from hashlib import sha256
 from typing import Final
 
 from bot.addresses import AccountRef
-from bot.ports import ENDING, Vault
+from bot.ports import EXPIRING_NAMESPACE_PREFIX, Vault
 from bot.system import generate_key
 
-OTHER: Final = "/no"
+DECLINE_SUFFIX: Final = "/no"
 """Appended to a short link to select its second token, which declines an invitation."""
 
 
-async def shorten(vault: Vault, account: AccountRef, *links: str, until: datetime | None = None) -> str:
+async def add_short_link(
+    vault: Vault, account: AccountRef, *tokens: str, until: datetime | None = None
+) -> str:
     """Store signed tokens under a random 26-character code, and return the code.
 
     Only the code's hash is stored. The entry is erased with the account. A visitor who never follows the
@@ -23,20 +25,20 @@ async def shorten(vault: Vault, account: AccountRef, *links: str, until: datetim
     """
     code = b32encode(urlsafe_b64decode(f"{generate_key()}==")).decode().rstrip("=").lower()
     code += f"-{until:%Y%m%d}" if until else ""
-    await vault.put(_space(code), str(account), " ".join(links))
+    await vault.put(_make_namespace(code), str(account), " ".join(tokens))
     return code
 
 
-async def lengthen(vault: Vault, written: str) -> str:
+async def expand_short_link(vault: Vault, token: str) -> str:
     """Return the signed token for a short code. Signed tokens and unknown codes are returned unchanged."""
-    if "." in written:
-        return written
-    code = written.removesuffix(OTHER)
-    tokens = "".join((await vault.all(_space(code))).values()).split()
-    index = written.endswith(OTHER)
-    return tokens[index] if index < len(tokens) else written
+    if "." in token:
+        return token
+    code = token.removesuffix(DECLINE_SUFFIX)
+    tokens = "".join((await vault.get_all(_make_namespace(code))).values()).split()
+    index = token.endswith(DECLINE_SUFFIX)
+    return tokens[index] if index < len(tokens) else token
 
 
-def _space(short: str) -> str:
-    day, namespace = short.partition("-")[2], f"short link {sha256(short.encode()).hexdigest()}"
-    return f"{ENDING}{day} {namespace}" if day.isdecimal() else namespace
+def _make_namespace(code: str) -> str:
+    day, namespace = code.partition("-")[2], f"short link {sha256(code.encode()).hexdigest()}"
+    return f"{EXPIRING_NAMESPACE_PREFIX}{day} {namespace}" if day.isdecimal() else namespace

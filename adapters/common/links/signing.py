@@ -1,41 +1,29 @@
 """Signed tokens for links, sessions and forms, each of which identifies a user."""
 
 from __future__ import annotations
+
 import hmac
-from collections.abc import Mapping
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import field
-from dataclasses import fields
-from dataclasses import replace
-from datetime import UTC
-from datetime import datetime
-from datetime import timedelta
+from dataclasses import field, fields, replace
+from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from hashlib import sha256
-from typing import Any
-from typing import Final
-from itsdangerous import BadData
-from itsdangerous import TimestampSigner
-from itsdangerous import URLSafeTimedSerializer
-from itsdangerous.encoding import base64_decode
-from itsdangerous.encoding import base64_encode
-from adapters.common.rate_limits import Together
-from bot.addresses import WEB_PLATFORM
-from bot.addresses import AccountRef
+from typing import Any, Final
+
+from itsdangerous import BadData, TimestampSigner, URLSafeTimedSerializer
+from itsdangerous.encoding import base64_decode, base64_encode
+
+from adapters.common.rate_limits import JoinRequestTracker
+from bot.addresses import WEB_PLATFORM, AccountRef
 from bot.frozen import frozen
 from bot.i18n import LazyText
-from bot.models.auth import REVERT_PERIOD
-from bot.models.auth import AuthLevel
+from bot.models.auth import REVERT_PERIOD, AuthLevel
 from bot.models.webhooks import Networks
-from bot.ports import ADDRESSES
-from bot.ports import ENDING
-from bot.ports import Clock
-from bot.ports import UnavailableError
-from bot.ports import Vault
+from bot.ports import EMAIL_ADDRESS_NAMESPACE, EXPIRING_NAMESPACE_PREFIX, Clock, UnavailableError, Vault
 from bot.system import generate_key
 
-_SECRETS: Final = "secrets of commands"
+_SECRETS_NAMESPACE: Final = "secrets of commands"
 REVERT_PATH: Final = "/in/revert/"
 
 
@@ -47,18 +35,18 @@ class LinkPurpose(StrEnum):
     CALENDAR = "calendar"
     """Reads the calendar of the group at `group_address`, and nothing else."""
     PAGE = "page"
-    SAID = "said"
+    FLASH = "said"
     """Identifies a stored reply. Its `path` is the id of the request."""
     REVERT = "revert"
     """Reverses the email address change that `key` identifies."""
 
 
-LIFETIMES: Final = {
+TOKEN_LIFETIMES: Final = {
     LinkPurpose.LINK: timedelta(days=30),
     LinkPurpose.SESSION: timedelta(days=30),
     LinkPurpose.CALENDAR: timedelta(days=5 * 365),
     LinkPurpose.PAGE: timedelta(days=1),
-    LinkPurpose.SAID: timedelta(days=7),
+    LinkPurpose.FLASH: timedelta(days=7),
     LinkPurpose.REVERT: REVERT_PERIOD,
 }
 
@@ -74,29 +62,29 @@ class LinkClaims:
     """The key of the user's web account. Empty for a visitor who has none yet."""
     path: str = ""
     """The command that a link opens. Empty for the inbox."""
-    given: Mapping[str, str] = field(default_factory=dict)
-    place: str = ""
+    arguments: Mapping[str, str] = field(default_factory=dict)
+    group_address: str = ""
     """The address of the group that a link or page belongs to. If it is set, entities are named by short id."""
-    mail: str = ""
+    email: str = ""
     """The email address that the link was sent to, if it is not yet confirmed as the user's."""
     name: str = ""
     """The name that an unknown visitor entered."""
-    by_link: bool = False
+    is_from_link: bool = False
     """For a page: whether a link opened it, in which case it needs no session."""
     key: str = ""
     """The unique id of a page, session or link."""
-    more: int = 0
+    extra_days: int = 0
     """For a link: the days by which its usual lifetime is extended."""
-    opened: str = ""
+    link_ids: str = ""
     """For a page: the id of the link that opened it. For a session: those of all its links, space-separated."""
-    kept: bool = False
+    is_persistent: bool = False
     """For a session: whether it survives closing the browser."""
-    starts: bool = False
-    about: str = ""
+    can_create_group: bool = False
+    scope: str = ""
     """For a link and its page: space-separated hashes of what it can access after its first use (`LinkScope`)."""
-    is_limited: bool = False
+    is_restricted: bool = False
     """For a link and its page: whether it is restricted to its scope from the start."""
-    ends: str = ""
+    expires_on: str = ""
     """For a page that a link opened: a date, such as 20270120, after which both have expired."""
     is_verified: bool = False
     """For a link: its email was sent only for signing in. For a session: such a link or a code started it."""
@@ -106,9 +94,9 @@ class LinkClaims:
     """For a session: the member has not yet been emailed about a change that was made in it."""
 
     @property
-    def auth(self) -> AuthLevel:
+    def auth_level(self) -> AuthLevel:
         """The authentication level of a session, or of a page that a link opened without one."""
-        if self.ends or self.is_limited:
+        if self.expires_on or self.is_restricted:
             return AuthLevel.LINK
         if self.is_verified:
             return AuthLevel.VERIFIED
@@ -127,9 +115,9 @@ class BadSignatureError(Exception):
 class LinkExpiredError(Exception):
     """A correctly signed token has expired or has been revoked."""
 
-    def __init__(self, was: LinkClaims) -> None:
-        super().__init__(was.path)
-        self.was = was
+    def __init__(self, claims: LinkClaims) -> None:
+        super().__init__(claims.path)
+        self.claims = claims
 
 
 class LinkSigner:
@@ -151,24 +139,24 @@ class LinkSigner:
         url: str,
         clock: Clock,
         *,
-        mails: bool = False,
-        keeps_secrets: bool = False,
-        everybody_starts: bool = False,
+        sends_email: bool = False,
+        can_store_secrets: bool = False,
+        anyone_can_create: bool = False,
         webhook_networks: Networks = (),
     ) -> None:
         class OurTime(TimestampSigner):
             def get_timestamp(self) -> int:
                 return int(clock.now().timestamp())
 
-        self.url, self.mails, self._clock = url, mails, clock
+        self.url, self.can_send_email, self._clock = url, sends_email, clock
         self.webhook_networks = webhook_networks
-        self.together = Together(clock)
-        self.unreachable: LazyText | None = None
-        self.keeps_secrets, self.everybody_starts = keeps_secrets, everybody_starts
-        self._mail_key = hmac.digest(secret.encode(), b"marks of e-mails", "sha256")
+        self.join_tracker = JoinRequestTracker(clock)
+        self.unreachable_reason: LazyText | None = None
+        self.can_store_secrets, self.has_open_signup = can_store_secrets, anyone_can_create
+        self._digest_key = hmac.digest(secret.encode(), b"marks of e-mails", "sha256")
         self.vault: Vault | None = None
         """The vault, which is set when the application starts."""
-        self._signers = {
+        self._serializers = {
             purpose: URLSafeTimedSerializer(
                 secret,
                 purpose.value,
@@ -178,14 +166,14 @@ class LinkSigner:
             for purpose in LinkPurpose
         }
 
-    def sign(self, use: LinkPurpose, who: LinkClaims) -> str:
+    def sign(self, purpose: LinkPurpose, claims: LinkClaims) -> str:
         """Serialise and sign claims as a timestamped token for one purpose."""
-        values = [getattr(who, claim.name) for claim in fields(who)]
+        values = [getattr(claims, claim.name) for claim in fields(claims)]
         while not values[-1]:
             values.pop()
-        return str(self._signers[use].dumps(values))
+        return str(self._serializers[purpose].dumps(values))
 
-    def read(self, use: LinkPurpose, written: str) -> tuple[LinkClaims, datetime]:
+    def verify(self, purpose: LinkPurpose, token: str) -> tuple[LinkClaims, datetime]:
         """Verify a token, and return its claims and the time (UTC) at which it was signed.
 
         Revocations are checked by `SessionManager.verify_token`, not here.
@@ -195,88 +183,89 @@ class LinkSigner:
             LinkExpiredError: The token has expired.
         """
         try:
-            signature = written.rpartition(".")[2]
+            signature = token.rpartition(".")[2]
             if base64_encode(base64_decode(signature)) != signature.encode():
                 raise BadSignatureError  # Several base64 spellings decode to the same bytes. Accept only one.
-            values, signed_at = self._signers[use].loads(written, return_timestamp=True)
+            values, signed_at = self._serializers[purpose].loads(token, return_timestamp=True)
         except (BadData, UnicodeEncodeError) as error:
             raise BadSignatureError from error
         claims = LinkClaims(*values)
-        if self._clock.now() - signed_at > LIFETIMES[use] + timedelta(days=claims.more):
+        if self._clock.now() - signed_at > TOKEN_LIFETIMES[purpose] + timedelta(days=claims.extra_days):
             raise LinkExpiredError(claims)
         return claims, signed_at.astimezone(UTC)
 
-    def mark(self, nonce: str) -> str:
+    def make_digest(self, nonce: str) -> str:
         """Derive 128 unguessable bits from a nonce, as hex digits.
 
         The same nonce gives the same digest, so an email keeps its Message-ID when it is retried.
         """
-        return hmac.digest(self._mail_key, nonce.encode(), "sha256").hex()[:32]
+        return hmac.digest(self._digest_key, nonce.encode(), "sha256").hex()[:32]
 
-    def page(self, who: LinkClaims) -> str:
+    def make_form_token(self, claims: LinkClaims) -> str:
         """Sign a token for a new page, to be included in each of its forms."""
         return self.sign(
-            LinkPurpose.PAGE, replace(who, path="", given={}, key=generate_key(), more=0, kept=False)
+            LinkPurpose.PAGE,
+            replace(claims, path="", arguments={}, key=generate_key(), extra_days=0, is_persistent=False),
         )
 
-    def link(self, who: LinkClaims) -> str:
+    def make_url(self, claims: LinkClaims) -> str:
         """Return the URL of a new personal link.
 
         Each URL is unique, even within one second, because an earlier link may already be used.
         """
-        return f"{self.url}/in/{self.sign(LinkPurpose.LINK, replace(who, key=generate_key()[:6]))}"
+        return f"{self.url}/in/{self.sign(LinkPurpose.LINK, replace(claims, key=generate_key()[:6]))}"
 
-    def way_in(self, account: AccountRef | None = None) -> str:
+    def make_sign_in_url(self, account: AccountRef | None = None) -> str:
         """Return a personal link to the account's inbox, or the sign-in page's URL if there is no account."""
-        return f"{self.url}/in" if account is None else self.link(LinkClaims(account.user))
+        return f"{self.url}/in" if account is None else self.make_url(LinkClaims(account.user))
 
-    def address_of(self, tx: Any, account: AccountRef) -> str:
+    def read_email_address(self, tx: Any, account: AccountRef) -> str:
         """Return the account's email address, or "" if it is unknown or cannot be decrypted."""
         with suppress(UnavailableError):  # The address was encrypted with another key.
-            return (self.vault and self.vault.read(tx, ADDRESSES, str(account))) or ""
+            return (self.vault and self.vault.read(tx, EMAIL_ADDRESS_NAMESPACE, str(account))) or ""
         return ""
 
-    def asked_together(self, account: AccountRef) -> int:
+    def count_related_join_requests(self, account: AccountRef) -> int:
         """Count the accounts that asked to join from this account's network in the last 24 hours."""
-        return self.together.how_many(str(account))
+        return self.join_tracker.count_same_network(str(account))
 
-    def keep_secret(self, tx: Any, key: str, value: str) -> None:
+    def save_secret(self, tx: Any, key: str, value: str) -> None:
         """Store a command's secret in the vault."""
         assert self.vault is not None, "the vault is set at start-up"
-        self.vault.write(tx, _SECRETS, key, value)
+        self.vault.write(tx, _SECRETS_NAMESPACE, key, value)
 
-    def secret(self, tx: Any, key: str) -> str:
+    def read_secret(self, tx: Any, key: str) -> str:
         """Return a command's secret, or "" if it is missing or cannot be decrypted."""
         with suppress(UnavailableError):
-            return (self.vault and self.vault.read(tx, _SECRETS, key)) or ""
+            return (self.vault and self.vault.read(tx, _SECRETS_NAMESPACE, key)) or ""
         return ""
 
-    def known_by(self, tx: Any, address: str) -> Sequence[AccountRef]:
+    def list_accounts_by_email(self, tx: Any, address: str) -> Sequence[AccountRef]:
         """List the accounts that the vault finds under an email address."""
         assert self.vault is not None, "the vault is set at start-up"
-        return [AccountRef.parse(ref) for ref in self.vault.found(tx, ADDRESSES, address)]
+        return [AccountRef.parse(ref) for ref in self.vault.read_keys(tx, EMAIL_ADDRESS_NAMESPACE, address)]
 
-    def keep(self, tx: Any, account: AccountRef, address: str) -> None:
+    def save_email_address(self, tx: Any, account: AccountRef, address: str) -> None:
         """Store the account's email address in the vault."""
         assert self.vault is not None, "the vault is set at start-up"
-        self.vault.write(tx, ADDRESSES, str(account), address)
+        self.vault.write(tx, EMAIL_ADDRESS_NAMESPACE, str(account), address)
 
-    def keep_previous_address(
+    def save_previous_address(
         self, tx: Any, account: AccountRef, key: str, address: str, until: datetime
     ) -> None:
         """Store a replaced email address until a given day, so that the change can be reversed."""
         assert self.vault is not None, "the vault is set at start-up"
-        self.vault.write(tx, _make_previous_space(key, until), str(account), address)
+        self.vault.write(tx, _make_previous_namespace(key, until), str(account), address)
 
     def find_previous_address(self, tx: Any, account: AccountRef, key: str, until: datetime) -> str | None:
         """Return the email address that a change replaced, or None."""
         assert self.vault is not None, "the vault is set at start-up"
-        return self.vault.read(tx, _make_previous_space(key, until), str(account))
+        return self.vault.read(tx, _make_previous_namespace(key, until), str(account))
 
     def make_revert_url(self, account: AccountRef, key: str) -> str:
         """Return the URL that reverses a change of email address."""
         return f"{self.url}{REVERT_PATH}{self.sign(LinkPurpose.REVERT, LinkClaims(account.user, key=key))}"
 
 
-def _make_previous_space(key: str, until: datetime) -> str:
-    return f"{ENDING}{until:%Y%m%d} previous address {key}"
+def _make_previous_namespace(key: str, until: datetime) -> str:
+    return f"{EXPIRING_NAMESPACE_PREFIX}{until:%Y%m%d} previous address {key}"

@@ -19,7 +19,7 @@ from time import monotonic, sleep
 from typing import TYPE_CHECKING, Final
 from urllib.parse import unquote, urlsplit
 
-from adapters.email.inbound.parser import MOST
+from adapters.email.inbound.parser import MAX_EMAIL_BYTES
 from bot.ports import Clock, UnavailableError
 
 if TYPE_CHECKING:
@@ -27,106 +27,106 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-PATIENCE: Final = 30.0
-IDLE: Final = 300
+IMAP_TIMEOUT_SECONDS: Final = 30.0
+IDLE_TIMEOUT_SECONDS: Final = 300
 """How long to wait in IDLE before checking the mailbox anyway."""
-WITHOUT_IDLE: Final = 60.0
+POLL_INTERVAL_SECONDS: Final = 60.0
 """The interval between checks if the server does not support IDLE."""
-AGAIN: Final = 60.0
-RECENT: Final = timedelta(days=60)
+RECONNECT_DELAY_SECONDS: Final = 60.0
+MAX_EMAIL_AGE: Final = timedelta(days=60)
 """Older emails are ignored."""
 
 
-class Handling(Enum):
+class MailboxAction(Enum):
     """The action to take on an email in the mailbox."""
 
     LEAVE = auto()
     """Leave it unread, for the people who read this mailbox."""
-    READ = auto()
+    FETCH_BODY = auto()
     """Fetch the whole email, because its headers are not enough."""
     DELETE = auto()
-    SET_ASIDE = auto()
+    FLAG = auto()
     """Flag it as unreadable."""
 
 
-Take = Callable[[bytes, bool], Coroutine[None, None, Handling]]
+EmailHandler = Callable[[bytes, bool], Coroutine[None, None, MailboxAction]]
 """A function that processes a raw email. Its second argument is false if only the headers were fetched."""
 
 
-class Mailbox:
+class MailboxWatcher:
     """A watcher that reads an IMAP mailbox in a worker thread."""
 
     def __init__(self, url: str, clock: Clock) -> None:
         self._url, self._clock = url, clock
-        self._open: BaseMailBox | None = None
-        self._ends = Event()
-        self.trouble = ""
+        self._connection: BaseMailBox | None = None
+        self._stopping = Event()
+        self.error = ""
         """The reason why the mailbox cannot be read. Empty while it can."""
-        self.set_aside = 0
+        self.flagged_count = 0
         """The number of emails that were flagged as unreadable since start-up."""
 
-    async def run(self, take: Take) -> None:
+    async def run(self, handler: EmailHandler) -> None:
         """Pass each new email to the handler until cancelled, reconnecting after errors."""
         loop = asyncio.get_running_loop()
-        expected_errors: tuple[type[Exception], ...] = (*faults(), UnavailableError)
+        expected_errors: tuple[type[Exception], ...] = (*list_imap_errors(), UnavailableError)
 
-        def handle_in_loop(raw: bytes, has_body: bool) -> Handling:
-            return asyncio.run_coroutine_threadsafe(take(raw, has_body), loop).result()
+        def handle_in_loop(raw: bytes, has_body: bool) -> MailboxAction:
+            return asyncio.run_coroutine_threadsafe(handler(raw, has_body), loop).result()
 
         try:
             while True:
-                reading = asyncio.ensure_future(asyncio.to_thread(self._read, handle_in_loop))
+                reading = asyncio.ensure_future(asyncio.to_thread(self._watch, handle_in_loop))
                 try:
                     await asyncio.shield(reading)
                 except asyncio.CancelledError:
-                    self._hang_up()
+                    self._disconnect()
                     with suppress(Exception):
                         await reading
                     raise
                 except expected_errors as error:
-                    self.trouble = f"the mailbox cannot be read ({type(error).__name__})"
-                    log.warning("%s: %s", self.trouble, error, extra={"action": "mailbox_failed"})
+                    self.error = f"the mailbox cannot be read ({type(error).__name__})"
+                    log.warning("%s: %s", self.error, error, extra={"action": "mailbox_failed"})
                 except Exception:
-                    self.trouble = "the mailbox cannot be read: see the log"
+                    self.error = "the mailbox cannot be read: see the log"
                     log.exception("the mailbox cannot be read", extra={"action": "mailbox_failed"})
-                await asyncio.sleep(AGAIN)
+                await asyncio.sleep(RECONNECT_DELAY_SECONDS)
         finally:
-            self._hang_up()
+            self._disconnect()
 
-    def _hang_up(self) -> None:
+    def _disconnect(self) -> None:
         """Stop the worker thread, shutting down the socket in case it is waiting for the server."""
-        self._ends.set()
-        if self._open is not None:
+        self._stopping.set()
+        if self._connection is not None:
             with suppress(OSError):
-                self._open.client.sock.shutdown(socket.SHUT_RDWR)
+                self._connection.client.sock.shutdown(socket.SHUT_RDWR)
 
-    def _read(self, taken: Callable[[bytes, bool], Handling]) -> None:
-        with opened(self._url) as mailbox:
-            self._open, last_uid = mailbox, 0
+    def _watch(self, handler: Callable[[bytes, bool], MailboxAction]) -> None:
+        with open_mailbox(self._url) as mailbox:
+            self._connection, last_uid = mailbox, 0
             # Servers list all capabilities only after login.
             supports_idle = b"IDLE" in mailbox.client.capability()[1][0].split()
-            while not self._ends.is_set():
+            while not self._stopping.is_set():
                 mailbox.client.response("EXISTS")  # Discard earlier EXISTS responses.
-                for uid in _new(mailbox, last_uid, self._clock.now()):
-                    action = taken(_fetched(mailbox, uid, "HEADER"), False)
-                    if action is Handling.READ:
-                        action = taken(_fetched(mailbox, uid, ""), True)
-                    if action is Handling.DELETE:
+                for uid in _list_new_uids(mailbox, last_uid, self._clock.now()):
+                    action = handler(_fetch_section(mailbox, uid, "HEADER"), False)
+                    if action is MailboxAction.FETCH_BODY:
+                        action = handler(_fetch_section(mailbox, uid, ""), True)
+                    if action is MailboxAction.DELETE:
                         mailbox.delete(str(uid))
-                    elif action is Handling.SET_ASIDE:
+                    elif action is MailboxAction.FLAG:
                         mailbox.flag(str(uid), "\\Flagged", True)
-                        self.set_aside += 1
+                        self.flagged_count += 1
                     last_uid = uid
-                self.trouble = ""
+                self.error = ""
                 if mailbox.client.response("EXISTS")[1] != [None]:
                     continue  # An email arrived meanwhile, and the server will not announce it again.
                 if supports_idle:
-                    _wait(mailbox)
+                    _idle(mailbox)
                 else:
-                    self._ends.wait(WITHOUT_IDLE)
+                    self._stopping.wait(POLL_INTERVAL_SECONDS)
 
 
-def faults() -> tuple[type[Exception], ...]:
+def list_imap_errors() -> tuple[type[Exception], ...]:
     """List the exception types that an IMAP connection can raise."""
     from imap_tools import ImapToolsError
 
@@ -134,31 +134,31 @@ def faults() -> tuple[type[Exception], ...]:
 
 
 @contextmanager
-def opened(url: str) -> Iterator[BaseMailBox]:
+def open_mailbox(url: str) -> Iterator[BaseMailBox]:
     """Log in to the inbox at `imaps://user:password@host`, and log out on exit."""
     from imap_tools import MailBox, MailBoxUnencrypted  # Imported late: only needed if replies are read.
 
     parts = urlsplit(url)
     mailbox_class, port = (MailBox, 993) if parts.scheme == "imaps" else (MailBoxUnencrypted, 143)
-    mailbox = mailbox_class(parts.hostname or "", parts.port or port, timeout=PATIENCE)
+    mailbox = mailbox_class(parts.hostname or "", parts.port or port, timeout=IMAP_TIMEOUT_SECONDS)
     try:
         user, password = unquote(parts.username or ""), unquote(parts.password or "")
         (mailbox.login if f"{user}{password}".isascii() else mailbox.login_utf8)(user, password)
         yield mailbox
     finally:
-        with suppress(*faults()):
+        with suppress(*list_imap_errors()):
             mailbox.logout()
         with suppress(OSError):
             mailbox.client.shutdown()
 
 
-def awaited(url: str, message: str, patience: float) -> bool:
+def wait_for_email(url: str, message_id: str, timeout_seconds: float) -> bool:
     """Wait for an email with this Message-ID, delete it, and return whether it arrived in time."""
     from imap_tools import AND, H
 
-    deadline = monotonic() + patience
-    with opened(url) as mailbox:
-        while not (uids := mailbox.uids(AND(header=H("Message-ID", message)))):
+    deadline = monotonic() + timeout_seconds
+    with open_mailbox(url) as mailbox:
+        while not (uids := mailbox.uids(AND(header=H("Message-ID", message_id)))):
             if monotonic() > deadline:
                 return False
             sleep(1)
@@ -166,17 +166,17 @@ def awaited(url: str, message: str, patience: float) -> bool:
     return True
 
 
-def _wait(box: BaseMailBox) -> None:
+def _idle(mailbox: BaseMailBox) -> None:
     """Wait in IDLE until the server sends data.
 
     The library's `idle.wait` would lose a line that arrives in two pieces.
     """
     from imap_tools.idle import get_socket_poller
 
-    box.idle.start()  # type: ignore[no-untyped-call]
-    if not _has_buffered_input(box.client):
-        get_socket_poller(box.client.sock, IDLE)
-    box.idle.stop()  # type: ignore[no-untyped-call]
+    mailbox.idle.start()  # type: ignore[no-untyped-call]
+    if not _has_buffered_input(mailbox.client):
+        get_socket_poller(mailbox.client.sock, IDLE_TIMEOUT_SECONDS)
+    mailbox.idle.stop()  # type: ignore[no-untyped-call]
 
 
 def _has_buffered_input(client: IMAP4) -> bool:
@@ -193,19 +193,19 @@ def _has_buffered_input(client: IMAP4) -> bool:
         client.sock.settimeout(timeout)
 
 
-def _new(box: BaseMailBox, last: int, now: datetime) -> list[int]:
+def _list_new_uids(mailbox: BaseMailBox, last_uid: int, now: datetime) -> list[int]:
     """List the UIDs of the recent, unflagged emails after `last_uid`."""
     from imap_tools import AND, U
 
-    criteria = AND(date_gte=(now - RECENT).date(), uid=U(str(last + 1), "*"), flagged=False)
+    criteria = AND(date_gte=(now - MAX_EMAIL_AGE).date(), uid=U(str(last_uid + 1), "*"), flagged=False)
     # A range that ends in `*` always matches the newest email.
-    return sorted(uid for uid in map(int, box.uids(criteria)) if uid > last)
+    return sorted(uid for uid in map(int, mailbox.uids(criteria)) if uid > last_uid)
 
 
-def _fetched(box: BaseMailBox, uid: int, section: str) -> bytes:
+def _fetch_section(mailbox: BaseMailBox, uid: int, section: str) -> bytes:
     """Fetch a section up to the size limit, without marking the email as seen.
 
     The result is empty if another instance has already deleted the email.
     """
-    _, response = box.client.uid("FETCH", str(uid), f"(BODY.PEEK[{section}]<0.{MOST + 1}>)")
+    _, response = mailbox.client.uid("FETCH", str(uid), f"(BODY.PEEK[{section}]<0.{MAX_EMAIL_BYTES + 1}>)")
     return next((bytes(part[1]) for part in response if isinstance(part, tuple)), b"")

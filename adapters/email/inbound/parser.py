@@ -5,32 +5,31 @@ can take arbitrarily long to parse.
 """
 
 from __future__ import annotations
+
 import re
 from collections.abc import Iterator
 from email import message_from_bytes
-from email.header import decode_header
-from email.header import make_header
+from email.header import decode_header, make_header
 from email.message import Message
 from email.utils import getaddresses
 from hashlib import sha256
 from itertools import islice
-from typing import Any
-from typing import Final
-from adapters.email.inbound.quotes import html_as_text
-from adapters.email.inbound.quotes import own_words
+from typing import Any, Final
+
+from adapters.email.inbound.quotes import convert_html_to_text, extract_reply_text
 from bot.addresses import normalize_email
 from bot.frozen import frozen
 
-MOST: Final = 256 * 1024
+MAX_EMAIL_BYTES: Final = 256 * 1024
 """The number of bytes to read. The text normally precedes any attachments."""
-_PARTS = 20
-_DEEP = 5
-_NAMED = 20
+_MAX_MIME_PARTS = 20
+_MAX_MIME_DEPTH = 5
+_MAX_HEADER_VALUES = 20
 """The number of addresses or Message-IDs of one kind to keep."""
-_NAME = 80
-_ID: Final = re.compile(r"<([!-;=?A-~]{1,200})@([!-;=?A-~]{1,255})>")
-_CONTAINERS: Final = re.compile(rb"(?im)^content-type:\s*(?:multipart|message)/")
-_CHARSETS: Final = {
+_MAX_NAME_LENGTH = 80
+_MESSAGE_ID: Final = re.compile(r"<([!-;=?A-~]{1,200})@([!-;=?A-~]{1,255})>")
+_CONTAINER_HEADER: Final = re.compile(rb"(?im)^content-type:\s*(?:multipart|message)/")
+_CHARSET_ALIASES: Final = {
     "us-ascii": "utf-8",
     "iso-8859-1": "cp1252",
     "gb2312": "gb18030",
@@ -40,80 +39,86 @@ _CHARSETS: Final = {
     "ks_c_5601-1987": "cp949",
 }
 """The encodings that email clients really use when they declare these charsets."""
-_AUTOMATIC: Final = ("X-Autoreply", "X-Autorespond", "X-Autoresponder", "X-Vacation", "X-AutoReply-From")
+_AUTO_REPLY_HEADERS: Final = (
+    "X-Autoreply",
+    "X-Autorespond",
+    "X-Autoresponder",
+    "X-Vacation",
+    "X-AutoReply-From",
+)
 """Headers that some clients send instead of `Auto-Submitted`."""
-_AWAY: Final = (
+_AUTO_REPLY_PHRASES: Final = (
     r"auto(?:matic|mated)?[ -]?(?:reply|response)|out of (?:the )?office(?: auto ?reply| reply)?|abwesenheitsnotiz"
     r"|automatische antwort|automatisch antwoord|réponse automatique|respuesta automática|resposta automática"
     r"|risposta automatica|fuera de la oficina|автоответ|автоматический ответ|رد تلقائي|自动回复|自動返信"
 )
-_AWAY_SUBJECT: Final = re.compile(
-    rf"(?i)^(?:\[[^\]]*\]\s*)?(?:auto|{_AWAY})\s*(?:[:：]|re:|$)|[(\[](?:{_AWAY})[)\]]"
+_OUT_OF_OFFICE_SUBJECT: Final = re.compile(
+    rf"(?i)^(?:\[[^\]]*\]\s*)?(?:auto|{_AUTO_REPLY_PHRASES})\s*(?:[:：]|re:|$)|[(\[](?:{_AUTO_REPLY_PHRASES})[)\]]"
 )
 """Matches an auto-reply phrase before the original subject, or in brackets."""
-_AWAY_TEXT: Final = re.compile(
+_OUT_OF_OFFICE_TEXT: Final = re.compile(
     r"(?i)(?:I am|I[’']m|I will be) (?:currently |now )?(?:out of (?:the )?office|away|travell?ing"
     r"|on (?:\w+ )?(?:holiday|vacation|leave))|this is an automat|limited access to (?:my )?e-?mail|office is closed"
     r"|no longer works? (?:for|at)|je (?:suis|serai) (?:actuellement )?(?:absent|en congé)|nicht im büro|im urlaub"
     r"|est(?:oy|aré) (?:fuera de la oficina|de vacaciones|ausente)|est(?:ou|arei) (?:de férias|ausente)"
     r"|я (?:нахожусь )?в отпуске|أنا في إجازة|我正在休假"
 )
-_MEANWHILE: Final = re.compile(
+_OUT_OF_OFFICE_DETAILS: Final = re.compile(
     r"(?i)\b(?:until|till|back|return\w*|urgent\w*|automat\w+|access|please (?:write|contact)|jusqu\w*|au|retour|bis"
     r"|hasta|até|до|حتى)\b|回复|返回|至"
 )
 """Matches the return date or alternative contact that an out-of-office reply also gives."""
-_GOES_ON: Final = re.compile(
+_SUBSTANTIVE_REPLY: Final = re.compile(
     r"(?i)\b(?:but(?! (?:I )?will)|however|object|agree|I support|mais|aber|pero|mas|но|لكن)\b|但"
 )
 """Matches words which suggest that the author is away but is replying anyway."""
-_AWAY_WITHIN: Final = 250
+_OUT_OF_OFFICE_SEARCH_LENGTH: Final = 250
 """The number of characters at the start of the text in which an absence must be mentioned."""
 
 
 @frozen
-class IncomingEmail:
+class InboundEmail:
     """A parsed inbound email. Every field is limited to the size of a comment."""
 
-    id: str
+    message_id: str
     """The Message-ID. If it is missing, one is derived from the bytes, so that duplicates share it."""
-    answers: tuple[str, ...]
+    referenced_keys: tuple[str, ...]
     """The Message-ID local parts of the Convenor emails that it refers to, nearest first."""
-    parent: str
+    parent_id: str
     """The Message-ID of the direct parent. A "yes" further down a thread may be meant for someone else."""
     sender: str
     """The address in `From`. Empty unless there is exactly one valid address."""
-    name: str
-    by_machine: bool
+    sender_name: str
+    is_machine_sent: bool
     """Whether it is automatic, bulk, resent or from a list. It is then never a vote or replied to (RFC 3834)."""
     is_automatic: bool
     """Whether it is an automatic reply or report. This excludes posts that a list relays for people."""
-    seems_away: bool
+    is_out_of_office: bool
     """Whether the subject or text reads like an out-of-office reply, whatever the other headers say."""
-    from_list: bool
+    is_from_list: bool
     is_report: bool
     """Whether it is a delivery status notification (RFC 3464), which cites the original in its body."""
-    sent_to: tuple[str, ...]
+    recipients: tuple[str, ...]
     """The addresses in `List-Post`, `To` and `Cc`, which may include a mailing list."""
-    writers: tuple[tuple[str, str], ...]
+    authors: tuple[tuple[str, str], ...]
     """Names and addresses of the possible authors, most likely first. Lists may put their own address in `From`."""
     is_forged: bool
     """Whether DMARC failed, or `From` does not have exactly one address. False does not prove authenticity."""
-    failed: bool
+    is_hard_bounce: bool
     """Whether it reports a permanent delivery failure."""
     text: str
     """The author's own text, without quotations. Its first line may be a vote."""
-    has_files: bool
+    has_attachments: bool
 
 
-def marks(text: str, us: str) -> tuple[str, ...]:
+def list_own_message_keys(text: str, own_address: str) -> tuple[str, ...]:
     """List the distinct local parts of the Message-IDs in a text that have `own_address`'s domain."""
-    domain = us.rpartition("@")[2].casefold()
-    keys = (key for key, host in _ID.findall(text) if host.casefold() == domain)
-    return tuple(dict.fromkeys(keys))[:_NAMED]
+    domain = own_address.rpartition("@")[2].casefold()
+    keys = (key for key, host in _MESSAGE_ID.findall(text) if host.casefold() == domain)
+    return tuple(dict.fromkeys(keys))[:_MAX_HEADER_VALUES]
 
 
-def read(raw: bytes, us: str) -> IncomingEmail:
+def parse_email(raw: bytes, own_address: str) -> InboundEmail:
     """Parse a whole email, or only its headers.
 
     Malformed input can also raise any exception of the standard library's parser.
@@ -125,61 +130,72 @@ def read(raw: bytes, us: str) -> IncomingEmail:
     Raises:
         ValueError: The email has too many container parts.
     """
-    if len(_CONTAINERS.findall(raw, 0, MOST)) > _PARTS:  # The containers could all be nested.
+    if (
+        len(_CONTAINER_HEADER.findall(raw, 0, MAX_EMAIL_BYTES)) > _MAX_MIME_PARTS
+    ):  # The containers could all be nested.
         raise ValueError("a broken e-mail")
-    message = message_from_bytes(raw[:MOST])
-    parts = [*islice(_parts(message), _PARTS)]
-    senders = getaddresses(_all(message, "From"))
+    message = message_from_bytes(raw[:MAX_EMAIL_BYTES])
+    parts = [*islice(_iter_leaf_parts(message), _MAX_MIME_PARTS)]
+    senders = getaddresses(_list_headers(message, "From"))
     name, sender = senders[0] if len(senders) == 1 else ("", "")
     is_report = message.get_content_type() == "multipart/report"
-    report_text = _told(message) if is_report else ""
+    report_text = _get_report_text(message) if is_report else ""
     references = " ".join(
-        (*_all(message, "In-Reply-To"), *reversed(" ".join(_all(message, "References")).split()))
+        (
+            *_list_headers(message, "In-Reply-To"),
+            *reversed(" ".join(_list_headers(message, "References")).split()),
+        )
     )
-    id_match = _ID.search(" ".join(_all(message, "Message-ID")))
-    text = own_words(_written(parts), us)
+    id_match = _MESSAGE_ID.search(" ".join(_list_headers(message, "Message-ID")))
+    text = extract_reply_text(_get_text(parts), own_address)
     is_automatic = is_report or _is_automatic(message)
-    authors = ((name, _valid(address)) for name, address in getaddresses(_written_by(message))[:_NAMED])
-    return IncomingEmail(
-        id=id_match[0] if id_match else f"<{sha256(raw).hexdigest()[:24]}@unknown.invalid>",
-        answers=marks(references, us) or marks(report_text, us),
-        parent=parent[0] if (parent := _ID.search(references)) else "",
-        sender=_valid(sender),
-        name=_printable(name),
-        by_machine=is_automatic or any(name in message for name in ("List-Id", "Precedence", "Resent-From")),
+    authors = (
+        (name, _normalize_address(address))
+        for name, address in getaddresses(_list_author_headers(message))[:_MAX_HEADER_VALUES]
+    )
+    return InboundEmail(
+        message_id=id_match[0] if id_match else f"<{sha256(raw).hexdigest()[:24]}@unknown.invalid>",
+        referenced_keys=list_own_message_keys(references, own_address)
+        or list_own_message_keys(report_text, own_address),
+        parent_id=parent[0] if (parent := _MESSAGE_ID.search(references)) else "",
+        sender=_normalize_address(sender),
+        sender_name=_clean_name(name),
+        is_machine_sent=is_automatic
+        or any(name in message for name in ("List-Id", "Precedence", "Resent-From")),
         is_automatic=is_automatic,
-        seems_away=_seems_away(_decoded(" ".join(_all(message, "Subject"))), text),
-        from_list="List-Id" in message,
+        is_out_of_office=_is_out_of_office(_decode_header(" ".join(_list_headers(message, "Subject"))), text),
+        is_from_list="List-Id" in message,
         is_report=is_report,
-        sent_to=tuple(islice(_addresses(message, "List-Post", "To", "Cc"), _NAMED)),
-        writers=tuple((_printable(name), address) for name, address in authors if address),
-        is_forged=len(senders) != 1 or any(map(_fails, _all(message, "Authentication-Results"))),
-        failed=bool(
+        recipients=tuple(islice(_iter_addresses(message, "List-Post", "To", "Cc"), _MAX_HEADER_VALUES)),
+        authors=tuple((_clean_name(name), address) for name, address in authors if address),
+        is_forged=len(senders) != 1
+        or any(map(_is_dmarc_failure, _list_headers(message, "Authentication-Results"))),
+        is_hard_bounce=bool(
             re.search(r"(?im)^action:\s*failed", report_text) and re.search(r"(?im)^status:\s*5", report_text)
         ),
         text=text,
-        has_files=any(part.get_filename() for part in parts) or len(raw) > MOST,
+        has_attachments=any(part.get_filename() for part in parts) or len(raw) > MAX_EMAIL_BYTES,
     )
 
 
-def _all(mail: Message, name: str) -> list[str]:
+def _list_headers(message: Message, name: str) -> list[str]:
     """List a header's values, decoding the raw UTF-8 that some clients send (RFC 6532)."""
-    values = (value for key, value in mail.raw_items() if key.lower() == name.lower())
+    values = (value for key, value in message.raw_items() if key.lower() == name.lower())
     return [str(value).encode(errors="surrogateescape").decode(errors="replace") for value in values]
 
 
-def _decoded(text: str) -> str:
+def _decode_header(text: str) -> str:
     try:
         return str(make_header(decode_header(text)))
     except (LookupError, ValueError):
         return text
 
 
-def _printable(name: str) -> str:
-    return "".join(filter(str.isprintable, " ".join(_decoded(name).split())))[:_NAME]
+def _clean_name(name: str) -> str:
+    return "".join(filter(str.isprintable, " ".join(_decode_header(name).split())))[:_MAX_NAME_LENGTH]
 
 
-def _valid(address: str) -> str:
+def _normalize_address(address: str) -> str:
     """Return the normalised address, or "" if it is invalid."""
     try:
         # Quotes are not stripped here: `'ana@example.org` must not pass for Ana's address.
@@ -188,75 +204,84 @@ def _valid(address: str) -> str:
         return ""
 
 
-def _fails(result: str) -> bool:
+def _is_dmarc_failure(result: str) -> bool:
     return re.search(r"(?i)\bdmarc\s*=\s*fail\b", result) is not None
 
 
-def _written_by(mail: Message) -> list[str]:
-    return [value for name in ("Author", "Reply-To", "From") for value in _all(mail, name)]
+def _list_author_headers(message: Message) -> list[str]:
+    return [value for name in ("Author", "Reply-To", "From") for value in _list_headers(message, name)]
 
 
-def _addresses(mail: Message, *names: str) -> Iterator[str]:
+def _iter_addresses(message: Message, *names: str) -> Iterator[str]:
     for name in names:
         for _, address in getaddresses(
-            [re.sub(r"(?i)<mailto:([^>?]*)[^>]*>", r"<\1>", value) for value in _all(mail, name)]
+            [re.sub(r"(?i)<mailto:([^>?]*)[^>]*>", r"<\1>", value) for value in _list_headers(message, name)]
         ):
-            if valid := _valid(address):
+            if valid := _normalize_address(address):
                 yield valid.casefold()
 
 
-def _is_automatic(mail: Message) -> bool:
+def _is_automatic(message: Message) -> bool:
     def get_values(name: str) -> set[str]:
-        return {value.partition(";")[0].strip().lower() for value in _all(mail, name)}
+        return {value.partition(";")[0].strip().lower() for value in _list_headers(message, name)}
 
     return bool(
         get_values("Auto-Submitted") - {"no"}
         or "<>" in get_values("Return-Path")
         or "auto_reply" in get_values("Precedence")
-        or any(name in mail for name in _AUTOMATIC)
+        or any(name in message for name in _AUTO_REPLY_HEADERS)
     )
 
 
-def _seems_away(subject: str, text: str) -> bool:
-    mentions_absence = _AWAY_TEXT.search(text, 0, _AWAY_WITHIN) and _MEANWHILE.search(text)
-    return bool((mentions_absence and not _GOES_ON.search(text)) or _AWAY_SUBJECT.search(subject))
+def _is_out_of_office(subject: str, text: str) -> bool:
+    mentions_absence = _OUT_OF_OFFICE_TEXT.search(
+        text, 0, _OUT_OF_OFFICE_SEARCH_LENGTH
+    ) and _OUT_OF_OFFICE_DETAILS.search(text)
+    return bool(
+        (mentions_absence and not _SUBSTANTIVE_REPLY.search(text)) or _OUT_OF_OFFICE_SUBJECT.search(subject)
+    )
 
 
-def _parts(mail: Message, depth: int = 0) -> Iterator[Message]:
-    payload: Any = mail.get_payload()
-    if not mail.is_multipart():
-        yield mail
-    elif depth < _DEEP:
+def _iter_leaf_parts(message: Message, depth: int = 0) -> Iterator[Message]:
+    payload: Any = message.get_payload()
+    if not message.is_multipart():
+        yield message
+    elif depth < _MAX_MIME_DEPTH:
         for part in payload:
-            yield from _parts(part, depth + 1)
+            yield from _iter_leaf_parts(part, depth + 1)
 
 
-def _body(part: Message) -> str:
+def _decode_body(part: Message) -> str:
     payload: Any = part.get_payload(decode=True)
     data = payload if isinstance(payload, bytes) else b""
     charset = part.get_content_charset() or "utf-8"
     try:
         # Some charsets can decode to lone surrogates, which databases reject.
-        return data.decode(_CHARSETS.get(charset, charset), "replace").encode().decode()
+        return data.decode(_CHARSET_ALIASES.get(charset, charset), "replace").encode().decode()
     except (LookupError, ValueError):
         return data.decode("utf-8", "replace")
 
 
-def _told(report: Message) -> str:
+def _get_report_text(report: Message) -> str:
     """Return the headers and bodies of a delivery report's parts.
 
     The report's status fields and the returned email are both parsed as parts with headers.
     """
-    parts = [*islice(report.walk(), _PARTS)][1:]
+    parts = [*islice(report.walk(), _MAX_MIME_PARTS)][1:]
     return "\n".join(
-        "\n".join((*(f"{name}: {value}" for name, value in part.items()), _body(part))) for part in parts
+        "\n".join((*(f"{name}: {value}" for name, value in part.items()), _decode_body(part)))
+        for part in parts
     )
 
 
-def _written(parts: list[Message]) -> str:
+def _get_text(parts: list[Message]) -> str:
     """Return the first plain text part, or else the first HTML part converted to text."""
     for content_type in ("text/plain", "text/html"):
         for part in parts:
             if part.get_content_type() == content_type and part.get_filename() is None:
-                return _body(part) if content_type == "text/plain" else html_as_text(_body(part))
+                return (
+                    _decode_body(part)
+                    if content_type == "text/plain"
+                    else convert_html_to_text(_decode_body(part))
+                )
     return ""

@@ -5,43 +5,34 @@ response goes to the original recipient, never to the reply's sender.
 """
 
 from __future__ import annotations
+
 import logging
 import re
 from collections.abc import Sequence
 from hashlib import sha256
 from typing import Generic
-from adapters.email.inbound.imap import Handling
-from adapters.email.inbound.parser import IncomingEmail
-from adapters.email.inbound.parser import marks
-from adapters.email.inbound.sandbox import MailReader
-from adapters.email.inbound.sandbox import Unreadable
-from bot.addresses import WEB_PLATFORM
-from bot.addresses import ChannelRef
+
+from adapters.email.inbound.imap import MailboxAction
+from adapters.email.inbound.parser import InboundEmail, list_own_message_keys
+from adapters.email.inbound.sandbox import SandboxedEmailParser, UnreadableEmailError
+from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.engine.platform import Services
 from bot.errors import ErrorCode
-from bot.framework.buttons import LETTER_ANSWER
-from bot.framework.buttons import LETTER_COMMENT
-from bot.framework.buttons import LETTER_EXPOSED
-from bot.models.interactions import Reply
-from bot.models.interactions import Request
-from bot.models.interactions import RequestSource
-from bot.models.interactions import SystemActor
-from bot.ports import ADDRESSES
-from bot.ports import SentEmail
-from bot.ports import T
-from bot.ports import UnavailableError
+from bot.framework.buttons import EMAIL_COMMENT_PATH, EMAIL_EXPOSED_PATH, EMAIL_REPLY_PATH
+from bot.models.interactions import Reply, Request, RequestSource, SystemActor
+from bot.ports import EMAIL_ADDRESS_NAMESPACE, SentEmail, T, UnavailableError
 
 log = logging.getLogger(__name__)
 
 
-class Replies(Generic[T]):
+class EmailReplyHandler(Generic[T]):
     """A handler that turns inbound emails into votes, comments and bounce records."""
 
-    def __init__(self, services: Services[T], reader: MailReader) -> None:
+    def __init__(self, services: Services[T], parser: SandboxedEmailParser) -> None:
         self._engine, self._vault, self._clock = services.engine, services.vault, services.clock
-        self._reader, self._us = reader, reader.us
+        self._parser, self._own_address = parser, parser.own_address
 
-    async def take(self, raw: bytes, is_whole: bool) -> Handling:
+    async def handle_email(self, raw: bytes, has_body: bool) -> MailboxAction:
         """Process an email, or only its headers, and return what to do with it in the mailbox.
 
         Raises:
@@ -50,97 +41,119 @@ class Replies(Generic[T]):
                 still counts only once.
         """
         try:
-            return await self._take(await self._reader.read(raw), is_whole=is_whole)
+            return await self._dispatch(await self._parser.parse(raw), has_body=has_body)
         except (OSError, UnavailableError):
             raise
-        except Unreadable:
+        except UnreadableEmailError:
             log.warning("an e-mail is set aside: it cannot be read", extra={"action": "mail_set_aside"})
         except Exception:  # One bad email must not block the others.
             log.exception("an e-mail is set aside", extra={"action": "mail_set_aside"})
-        return Handling.SET_ASIDE
+        return MailboxAction.FLAG
 
-    async def _take(self, mail: IncomingEmail, *, is_whole: bool) -> Handling:
-        sent_emails, is_on_list, is_own_email = await self._engine.store.read(lambda tx: self._look(tx, mail))
+    async def _dispatch(self, email: InboundEmail, *, has_body: bool) -> MailboxAction:
+        sent_emails, is_on_list, is_own_email = await self._engine.store.read(
+            lambda tx: self._load_context(tx, email)
+        )
         personal = [sent for sent in sent_emails if "@" not in sent.account.user]
-        if mail.from_list and is_on_list:
-            await self._expose(personal)
+        if email.is_from_list and is_on_list:
+            await self._report_exposed(personal)
             sent_emails = [sent for sent in sent_emails if sent not in personal]
-        if is_own_email and mail.from_list:
-            return Handling.DELETE
-        if not is_whole and (sent_emails or mail.is_report):
-            return Handling.READ
+        if is_own_email and email.is_from_list:
+            return MailboxAction.DELETE
+        if not has_body and (sent_emails or email.is_report):
+            return MailboxAction.FETCH_BODY
         if not sent_emails:  # Other discussion on a group's list is deleted unread.
-            return Handling.DELETE if mail.from_list and is_on_list else Handling.LEAVE
+            return MailboxAction.DELETE if email.is_from_list and is_on_list else MailboxAction.LEAVE
         sent_email = sent_emails[0]
-        if mail.failed and sent_email in personal:
-            await self._engine.store.write(lambda tx: tx.came_back(sent_email, self._clock.now()))
-        if mail.by_machine if sent_email in personal else mail.is_automatic:
-            return Handling.DELETE
+        if email.is_hard_bounce and sent_email in personal:
+            await self._engine.store.write(lambda tx: tx.record_bounce(sent_email, self._clock.now()))
+        if email.is_machine_sent if sent_email in personal else email.is_automatic:
+            return MailboxAction.DELETE
         if sent_email in personal:
-            await self._answer(sent_email, mail)
-        elif mail.seems_away:  # This is only a heuristic, so leave the email for a person to check.
-            return Handling.LEAVE
+            await self._submit_reply(sent_email, email)
+        elif email.is_out_of_office:  # This is only a heuristic, so leave the email for a person to check.
+            return MailboxAction.LEAVE
         else:
-            await self._comment(sent_email, mail)
-        return Handling.DELETE
+            await self._submit_comment(sent_email, email)
+        return MailboxAction.DELETE
 
-    def _look(self, tx: T, mail: IncomingEmail) -> tuple[list[SentEmail], bool, bool]:
+    def _load_context(self, tx: T, email: InboundEmail) -> tuple[list[SentEmail], bool, bool]:
         """Return the sent emails that it refers to, whether it went to a group's list, and whether it is ours."""
-        lists = (ChannelRef(WEB_PLATFORM, "", address) for address in mail.sent_to)
+        lists = (ChannelRef(WEB_PLATFORM, "", address) for address in email.recipients)
         return (
-            [*filter(None, map(tx.letter, mail.answers))],
-            any(tx.context(None, channel, None).group is not None for channel in lists),
-            any(map(tx.letter, marks(mail.id, self._us))),
+            [*filter(None, map(tx.find_sent_email, email.referenced_keys))],
+            any(tx.load_context(None, channel, None).group is not None for channel in lists),
+            any(map(tx.find_sent_email, list_own_message_keys(email.message_id, self._own_address))),
         )
 
-    async def _answer(self, letter: SentEmail, mail: IncomingEmail) -> None:
-        known_address = await self._vault.get(ADDRESSES, str(letter.account)) or ""
-        is_from_recipient = known_address.casefold() == mail.sender.casefold() and not mail.is_forged
+    async def _submit_reply(self, sent_email: SentEmail, email: InboundEmail) -> None:
+        known_address = await self._vault.get(EMAIL_ADDRESS_NAMESPACE, str(sent_email.account)) or ""
+        is_from_recipient = known_address.casefold() == email.sender.casefold() and not email.is_forged
         arguments = {
-            "text": mail.text,
-            "sender": "" if is_from_recipient and known_address else mail.sender or "?",
-            "message": mail.id,
-            "files": "yes" if mail.has_files else "no",
-            "indirect": "no" if letter.mark in marks(mail.parent, self._us) else "yes",
+            "text": email.text,
+            "sender": "" if is_from_recipient and known_address else email.sender or "?",
+            "message": email.message_id,
+            "files": "yes" if email.has_attachments else "no",
+            "indirect": "no"
+            if sent_email.message_id in list_own_message_keys(email.parent_id, self._own_address)
+            else "yes",
         }
-        await self._perform(LETTER_ANSWER, letter, mail.id, arguments)
+        await self._execute(EMAIL_REPLY_PATH, sent_email, email.message_id, arguments)
 
-    async def _comment(self, letter: SentEmail, mail: IncomingEmail) -> None:
+    async def _submit_comment(self, sent_email: SentEmail, email: InboundEmail) -> None:
         """Submit a reply on a mailing list as a comment by its claimed author.
 
         The author is found even if the list has put its own address in `From`.
         """
-        own_addresses = letter.account.user, self._us.casefold()
+        own_addresses = sent_email.account.user, self._own_address.casefold()
         name, address = next(
-            (author for author in mail.writers if author[1].casefold() not in own_addresses), (mail.name, "")
+            (author for author in email.authors if author[1].casefold() not in own_addresses),
+            (email.sender_name, ""),
         )
         name = re.sub(r"(?i)\s(?:via|through)\s.*$", "", name) or address.partition("@")[0][:80]
-        if mail.text and name and mail.sender != self._us:
-            await self._perform(
-                LETTER_COMMENT, letter, mail.id, {"text": mail.text, "name": name, "sender": address}
+        if email.text and name and email.sender != self._own_address:
+            await self._execute(
+                EMAIL_COMMENT_PATH,
+                sent_email,
+                email.message_id,
+                {"text": email.text, "name": name, "sender": address},
             )
 
-    async def _expose(self, letters: Sequence[SentEmail]) -> None:
+    async def _report_exposed(self, sent_emails: Sequence[SentEmail]) -> None:
         """Report personal emails whose Message-IDs and links have reached a mailing list's archive."""
-        for sent_email in letters:
-            await self._perform(LETTER_EXPOSED, sent_email, "", {})
+        for sent_email in sent_emails:
+            await self._execute(EMAIL_EXPOSED_PATH, sent_email, "", {})
 
-    async def _perform(self, path: str, letter: SentEmail, message: str, given: dict[str, str]) -> None:
+    async def _execute(
+        self, path: str, sent_email: SentEmail, message_id: str, arguments: dict[str, str]
+    ) -> None:
         """Execute a command once, even if the email arrives twice or is read by two instances.
 
         Raises:
             UnavailableError: The database is busy.
             RuntimeError: The command failed. In both cases the email must stay in the mailbox.
         """
-        digest = sha256(f"{letter.mark} {message}".encode()).hexdigest()[:32]
-        user = letter.account.user
-        channel = ChannelRef(WEB_PLATFORM, "", user) if "@" in user else ChannelRef.private(letter.account)
-        given = {"letter": letter.mark, **{name: value for name, value in given.items() if value}}
-        response = await self._engine.handle(
-            Request(f"mail {digest}", SystemActor.PLACE, channel, RequestSource.PLACE, path=path, given=given)
+        digest = sha256(f"{sent_email.message_id} {message_id}".encode()).hexdigest()[:32]
+        user = sent_email.account.user
+        channel = (
+            ChannelRef(WEB_PLATFORM, "", user) if "@" in user else ChannelRef.private(sent_email.account)
         )
-        code = response.why if isinstance(response, Reply) else ErrorCode.MALFORMED
+        arguments = {
+            "letter": sent_email.message_id,
+            **{name: value for name, value in arguments.items() if value},
+        }
+        response = await self._engine.handle(
+            Request(
+                f"mail {digest}",
+                SystemActor.PLATFORM,
+                channel,
+                RequestSource.PLATFORM_EVENT,
+                path=path,
+                arguments=arguments,
+            )
+        )
+        code = response.error_code if isinstance(response, Reply) else ErrorCode.MALFORMED
         if code is ErrorCode.BUSY:
             raise UnavailableError("the database is busy")
-        if code in (ErrorCode.FAULT, ErrorCode.MALFORMED):
+        if code in (ErrorCode.INTERNAL_ERROR, ErrorCode.MALFORMED):
             raise RuntimeError(f"the command {path} did not take it")

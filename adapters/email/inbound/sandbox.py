@@ -14,20 +14,20 @@ from asyncio.subprocess import DEVNULL, PIPE, Process
 from contextlib import suppress
 from typing import Any, Final
 
-from adapters.email.inbound.parser import IncomingEmail
+from adapters.email.inbound.parser import InboundEmail
 
-SECONDS: Final = 1.0
+CPU_LIMIT_SECONDS: Final = 1.0
 """Processor time for one email. A long legitimate email takes a tenth of this."""
-PATIENCE: Final = 60.0
+PARSE_TIMEOUT_SECONDS: Final = 60.0
 """Wall-clock time for one email. Exceeding it points to a problem with the machine, not with the email."""
-_LINE: Final = 1024 * 1024
+_MAX_RESPONSE_BYTES: Final = 1024 * 1024
 
 
-class Unreadable(Exception):
+class UnreadableEmailError(Exception):
     """An email is malformed, or takes too much time or memory to parse."""
 
 
-class MailReader:
+class SandboxedEmailParser:
     """A client of the parser subprocess, which it starts on first use and again after a crash.
 
     Args:
@@ -35,12 +35,19 @@ class MailReader:
         cpu_seconds: The processor time limit for one email.
     """
 
-    def __init__(self, us: str, seconds: float = SECONDS) -> None:
-        self.us = us
-        self._words = sys.executable, "-P", "-m", "adapters.email.inbound.sandbox_worker", us, str(seconds)
+    def __init__(self, own_address: str, cpu_seconds: float = CPU_LIMIT_SECONDS) -> None:
+        self.own_address = own_address
+        self._command = (
+            sys.executable,
+            "-P",
+            "-m",
+            "adapters.email.inbound.sandbox_worker",
+            own_address,
+            str(cpu_seconds),
+        )
         self._process: Process | None = None
 
-    async def read(self, raw: bytes) -> IncomingEmail:
+    async def parse(self, raw: bytes) -> InboundEmail:
         """Parse an email in the subprocess. Calls must not overlap.
 
         Raises:
@@ -48,24 +55,29 @@ class MailReader:
             OSError: The subprocess does not start or does not respond.
         """
         try:
-            async with asyncio.timeout(PATIENCE):
-                line = await self._ask(raw)
+            async with asyncio.timeout(PARSE_TIMEOUT_SECONDS):
+                line = await self._exchange(raw)
         except BaseException:
             await self.aclose()  # A late response would be mistaken for that of the next email.
             raise
         if not line:
             await self.aclose()
         if not line or (values := json.loads(line)) is None:
-            raise Unreadable
-        return IncomingEmail(*_tuples(values))
+            raise UnreadableEmailError
+        return InboundEmail(*_to_tuples(values))
 
-    async def _ask(self, raw: bytes) -> bytes:
+    async def _exchange(self, raw: bytes) -> bytes:
         is_new = self._process is None or self._process.returncode is not None
         if self._process is None or is_new:
             # Pass a minimal environment, so that the subprocess gets no secrets.
             environment = {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))}
             self._process = await asyncio.create_subprocess_exec(
-                *self._words, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, env=environment, limit=_LINE
+                *self._command,
+                stdin=PIPE,
+                stdout=PIPE,
+                stderr=DEVNULL,
+                env=environment,
+                limit=_MAX_RESPONSE_BYTES,
             )
         stdin, stdout = self._process.stdin, self._process.stdout
         assert stdin is not None
@@ -85,5 +97,5 @@ class MailReader:
             await process.communicate(b"")
 
 
-def _tuples(value: Any) -> Any:
-    return tuple(map(_tuples, value)) if isinstance(value, list) else value
+def _to_tuples(value: Any) -> Any:
+    return tuple(map(_to_tuples, value)) if isinstance(value, list) else value

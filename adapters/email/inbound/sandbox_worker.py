@@ -1,6 +1,7 @@
 """The subprocess that `sandbox.py` starts. It imports only what parsing an email requires."""
 
 from __future__ import annotations
+
 import json
 import os
 import resource
@@ -9,18 +10,19 @@ import sys
 from contextlib import suppress
 from dataclasses import astuple
 from typing import Final
+
 from adapters.email.inbound import parser
 from bot.addresses import normalize_email
 
-MEMORY: Final = 512 * 1024 * 1024
+MAX_MEMORY_BYTES: Final = 512 * 1024 * 1024
 """The address space limit of the whole process."""
 
 
-def _serve(us: str, seconds: float) -> None:
+def _serve(own_address: str, cpu_seconds: float) -> None:
     """Parse emails from standard input until it ends."""
     os.nice(10)
     with suppress(ValueError):  # macOS does not support this limit.
-        resource.setrlimit(resource.RLIMIT_AS, (MEMORY, MEMORY))
+        resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY_BYTES, MAX_MEMORY_BYTES))
     normalize_email("warm-up@example.org")  # Load the validator now, outside the first email's time limit.
     response: object = "ready"
     while True:
@@ -29,10 +31,12 @@ def _serve(us: str, seconds: float) -> None:
         if not (length := sys.stdin.buffer.read(4)):
             return
         raw = sys.stdin.buffer.read(int.from_bytes(length))
-        signal.setitimer(signal.ITIMER_PROF, seconds)  # SIGPROF terminates the process, even inside C code.
+        signal.setitimer(
+            signal.ITIMER_PROF, cpu_seconds
+        )  # SIGPROF terminates the process, even inside C code.
         response = None
         with suppress(Exception):
-            response = astuple(parser.read(raw, us))
+            response = astuple(parser.parse_email(raw, own_address))
         signal.setitimer(signal.ITIMER_PROF, 0)
 
 

@@ -15,20 +15,20 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-FORWARDED: Final = "X-Forwarded-For"
-_BY_PROXIES: Final = (FORWARDED, "Forwarded", "X-Real-IP")
-SETTING: Final = "CONVENOR_TRUSTED_PROXY"
-UNNAMED: Final = "proxy"
+FORWARDED_FOR_HEADER: Final = "X-Forwarded-For"
+_PROXY_HEADERS: Final = (FORWARDED_FOR_HEADER, "Forwarded", "X-Real-IP")
+TRUSTED_PROXY_SETTING: Final = "CONVENOR_TRUSTED_PROXY"
+UNTRUSTED_PROXY_KEY: Final = "proxy"
 """The key under which `/healthz` reports an unconfigured proxy to `convenor check`."""
 
 
 @frozen
-class Origin:
+class ClientAddress:
     """The origin of a request."""
 
     address: str
     """The client's IP address. Empty if a proxy hides it."""
-    crowd: str
+    queue_key: str
     """The key by which clients share a request queue, so that they delay only each other.
 
     It is the address for IPv4, because Slack shares its network with others, and the /48 network for IPv6.
@@ -36,53 +36,53 @@ class Origin:
 
 
 @dataclass(slots=True)
-class Origins:
+class ClientAddressResolver:
     """A resolver of client addresses, which believes forwarding headers only from the trusted proxy."""
 
-    proxy: IPv4Network | IPv6Network | None = None
+    trusted_proxy: IPv4Network | IPv6Network | None = None
     """The address or network of the configured reverse proxy, if any."""
-    unnamed: str = ""
+    untrusted_proxy: str = ""
     """The address of a proxy that has been detected but is not configured."""
 
-    def of(self, remote: str, headers: CIMultiDictProxy[str]) -> Origin:
+    def resolve(self, remote: str, headers: CIMultiDictProxy[str]) -> ClientAddress:
         """Return a request's client address, given the connected peer's address and the headers."""
-        peer = _address(remote)
+        peer = _parse_address(remote)
         if peer is None:
-            return Origin("", "")
+            return ClientAddress("", "")
         # Only the last entry was added by the connected proxy. The others can be forged.
-        forwarded = _address(headers.getall(FORWARDED, [""])[-1].rpartition(",")[2])
-        if self.proxy is not None and peer in self.proxy:
+        forwarded = _parse_address(headers.getall(FORWARDED_FOR_HEADER, [""])[-1].rpartition(",")[2])
+        if self.trusted_proxy is not None and peer in self.trusted_proxy:
             # A request without proxy headers comes from the proxy's own machine. Some proxies send "unknown".
             return (
-                _origin(forwarded or peer)
-                if forwarded or not _passed_on(headers)
-                else Origin("", _crowd(peer))
+                _make_client_address(forwarded or peer)
+                if forwarded or not _is_forwarded(headers)
+                else ClientAddress("", _get_queue_key(peer))
             )
         # Anyone can send these headers, so only a peer on a private network counts as a proxy.
-        if not peer.is_global and _passed_on(headers):
-            self._note(str(peer))
-        if str(peer) != self.unnamed:
-            return _origin(peer)
-        return Origin("", _crowd(forwarded or peer))
+        if not peer.is_global and _is_forwarded(headers):
+            self._record_untrusted_proxy(str(peer))
+        if str(peer) != self.untrusted_proxy:
+            return _make_client_address(peer)
+        return ClientAddress("", _get_queue_key(forwarded or peer))
 
-    def is_direct(self, request: web.BaseRequest) -> bool:
+    def is_local_request(self, request: web.BaseRequest) -> bool:
         """Return whether a request comes from a private address without passing through a proxy."""
-        peer = _address(request.remote or "")
-        return peer is not None and not peer.is_global and not _passed_on(request.headers)
+        peer = _parse_address(request.remote or "")
+        return peer is not None and not peer.is_global and not _is_forwarded(request.headers)
 
-    def _note(self, proxy: str) -> None:
-        if self.unnamed != proxy:
-            self.unnamed = proxy
+    def _record_untrusted_proxy(self, proxy: str) -> None:
+        if self.untrusted_proxy != proxy:
+            self.untrusted_proxy = proxy
             log.warning(
                 "A proxy at %s stands before this server. Set %s=%s.",
                 proxy,
-                SETTING,
+                TRUSTED_PROXY_SETTING,
                 proxy,
                 extra={"action": "unnamed_proxy"},
             )
 
 
-def network(address: str) -> str:
+def get_client_network(address: str) -> str:
     """Return the address's /24 (IPv4) or /48 (IPv6) network, or "" if the address is unknown."""
     if not address:
         return ""
@@ -90,27 +90,27 @@ def network(address: str) -> str:
     return str(ip_network(f"{address}/{prefix_length}", strict=False))
 
 
-def _passed_on(headers: CIMultiDictProxy[str]) -> bool:
-    return any(name in headers for name in _BY_PROXIES)
+def _is_forwarded(headers: CIMultiDictProxy[str]) -> bool:
+    return any(name in headers for name in _PROXY_HEADERS)
 
 
-def _origin(address: IPv4Address | IPv6Address) -> Origin:
-    return Origin(str(address), _crowd(address))
+def _make_client_address(address: IPv4Address | IPv6Address) -> ClientAddress:
+    return ClientAddress(str(address), _get_queue_key(address))
 
 
-def _crowd(address: IPv4Address | IPv6Address) -> str:
-    return str(address) if address.version == 4 else network(str(address))
+def _get_queue_key(address: IPv4Address | IPv6Address) -> str:
+    return str(address) if address.version == 4 else get_client_network(str(address))
 
 
-def _address(written: str) -> IPv4Address | IPv6Address | None:
+def _parse_address(text: str) -> IPv4Address | IPv6Address | None:
     """Parse an IP address, to which a proxy may have added a port or brackets. Return None if invalid."""
-    written = written.strip().strip('"')
-    if written.startswith("["):
-        written = written[1:].partition("]")[0]
-    elif written.count(":") == 1:
-        written = written.partition(":")[0]
+    text = text.strip().strip('"')
+    if text.startswith("["):
+        text = text[1:].partition("]")[0]
+    elif text.count(":") == 1:
+        text = text.partition(":")[0]
     try:
-        address = ip_address(written.partition("%")[0])
+        address = ip_address(text.partition("%")[0])
     except ValueError:
         return None
     return (address.ipv4_mapped if isinstance(address, IPv6Address) else None) or address

@@ -1,36 +1,27 @@
 """The playground's HTML: the personas, the clock, the tour and the channel's messages."""
 
 from __future__ import annotations
-from collections.abc import Callable
-from collections.abc import Iterable
-from collections.abc import Sequence
+
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
 from html import escape
+
 from markupsafe import Markup
-from adapters.common.html.renderer import Html
-from adapters.common.html.renderer import Renderer
-from adapters.common.html.renderer import hidden_inputs
-from adapters.console.gateway import Message
-from adapters.console.users import MAIN
+
+from adapters.common.html.renderer import Html, HtmlRenderer, render_hidden_inputs
+from adapters.console.gateway import RecordedMessage
+from adapters.console.users import MAIN_CHANNEL
 from adapters.web.routes import guides
 from adapters.web.views import layout
-from adapters.web.views.forms import render_form
+from adapters.web.views.forms import render_html_form
 from bot.blocks import Button
 from bot.framework.signature import CommandSignature
 from bot.frozen import frozen
-from bot.i18n import LazyText
-from bot.i18n import Plural
-from bot.i18n import ShortDateTime
-from bot.i18n import Text
-from bot.models.interactions import Form
-from bot.models.interactions import Reply
-from bot.models.interactions import Response
-from bot.models.interactions import UserLocale
-from bot.models.members import Membership
-from bot.models.members import Role
-from bot.rendering.formatter import PlainMarkup
-from bot.rendering.formatter import format_text
+from bot.i18n import LazyText, Plural, ShortDateTime, Text
+from bot.models.interactions import Form, Reply, Response, UserLocale
+from bot.models.members import Membership, Role
+from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.role_labels import format_role
 
 _PAGE = Markup("""<!doctype html>
@@ -105,7 +96,7 @@ _PERSON = Markup("""<label class="pick"><input type="radio" name="who" value="{n
 _MESSAGE = Markup("""<article id="{id}" class="{kind}" tabindex="-1"><p class="by"><b>Convenor</b> {note}</p>
 <div class="card">{body}</div></article>
 """)
-_END = Markup("""<p><b>{said}</b> {own}</p>
+_TOUR_END = Markup("""<p><b>{said}</b> {own}</p>
 <p><a class="go" href="{recipe}">{mine}</a></p>
 <ul>{guides}</ul>""")
 _GUIDE = Markup('<li><a href="{root}/guides/{file}">{title}</a></li>')
@@ -120,31 +111,31 @@ _CHECKED = Markup(" checked")
 _DONE = Markup(' class="ok"')
 _STEP = Markup("<li{done}>{text}</li>\n")
 _COMMAND = Markup('<option value="/{name} ">{about}</option>\n')
-_NOTHING = Markup()
+_EMPTY = Markup()
 _ONLY_YOU = Text("Only you see this")
 
 
 @frozen
-class Person:
+class Persona:
     """A person whom the visitor can act as."""
 
     name: str
-    seat: Membership | None
-    waiting: int
+    membership: Membership | None
+    pending_count: int
     """The number of items in their inbox."""
 
 
-def page(
-    who: str,
-    reader: UserLocale,
-    people: Iterable[Person],
+def render_playground(
+    persona_name: str,
+    locale: UserLocale,
+    personas: Iterable[Persona],
     steps: Iterable[tuple[LazyText, bool]],
     earlier: Sequence[Markup],
     messages: Iterable[Markup],
     news: Iterable[LazyText],
-    specs: Iterable[CommandSignature],
+    signatures: Iterable[CommandSignature],
     *,
-    is_outside: bool,
+    is_outsider: bool,
 ) -> bytes:
     """Render the whole playground page as one persona sees it.
 
@@ -159,72 +150,79 @@ def page(
         signatures: The commands. Those with a short name are suggested.
         is_outsider: Whether the persona sees the public page instead of the channel.
     """
-    assert reader.now is not None
+    assert locale.now is not None
 
     def format_plain(lazy_text: LazyText) -> str:
-        return format_text(lazy_text, reader, PlainMarkup())
+        return format_text(lazy_text, locale, PlainMarkup())
 
     tour = [
         (_STEP.format(done=_DONE if is_done else "", text=format_plain(text)), is_done)
         for text, is_done in steps
     ]
-    shortcuts = (signature.command for signature in specs if signature.command.get_slash_name())
-    renderer = Renderer(reader=reader)
-    collapsed = _EARLIER.format(title=format_plain(Text("Earlier messages")), messages=_NOTHING.join(earlier))
+    shortcuts = (signature.command for signature in signatures if signature.command.get_slash_name())
+    renderer = HtmlRenderer(locale=locale)
+    collapsed = _EARLIER.format(title=format_plain(Text("Earlier messages")), messages=_EMPTY.join(earlier))
     return _PAGE.format(
         **{name: format_plain(lazy_text) for name, lazy_text in _TEXTS.items()},
-        language=reader.language,
-        title=format_plain(Text("{who} in the Convenor playground", who=who)),
-        style=layout.STYLE,
-        hidden=hidden_inputs(who=who),
-        now=Html(renderer.say(Text("{at}", at=ShortDateTime(reader.now)))),
-        where=format_plain(Text("The public page")) if is_outside else MAIN,
+        language=locale.language,
+        title=format_plain(Text("{who} in the Convenor playground", who=persona_name)),
+        style=layout.STYLESHEET_URL,
+        hidden=render_hidden_inputs(who=persona_name),
+        now=Html(renderer.render_text(Text("{at}", at=ShortDateTime(locale.now)))),
+        where=format_plain(Text("The public page")) if is_outsider else MAIN_CHANNEL,
         news=" ".join(map(format_plain, news)),
-        people=_NOTHING.join(_person(persona, persona.name == who, format_plain) for persona in people),
-        steps=_NOTHING.join(step for step, _ in tour),
-        end=_end(format_plain) if all(is_done for _, is_done in tour) else "",
+        people=_EMPTY.join(
+            _render_persona(persona, persona.name == persona_name, format_plain) for persona in personas
+        ),
+        steps=_EMPTY.join(step for step, _ in tour),
+        end=_render_tour_end(format_plain) if all(is_done for _, is_done in tour) else "",
         earlier=collapsed if earlier else "",
-        messages=_NOTHING.join(messages),
-        commands=_NOTHING.join(
+        messages=_EMPTY.join(messages),
+        commands=_EMPTY.join(
             _COMMAND.format(name=command.get_slash_name(), about=format_plain(command.description))
             for command in shortcuts
         ),
     ).encode()
 
 
-def _end(say: Callable[[LazyText], str]) -> Markup:
+def _render_tour_end(format_plain: Callable[[LazyText], str]) -> Markup:
     guide_links = (
-        _GUIDE.format(root=guides.ROOT, file=file, title=say(title)) for file, title in _GUIDES.items()
+        _GUIDE.format(root=guides.HELP_PATH, file=file, title=format_plain(title))
+        for file, title in _GUIDES.items()
     )
-    return _END.format(
-        said=say(Text("That was all.")),
-        own=say(Text("For your own group, a colleague sets up a server.")),
-        recipe=guides.RECIPE,
-        mine=say(Text("Set up a server")),
-        guides=_NOTHING.join(guide_links),
+    return _TOUR_END.format(
+        said=format_plain(Text("That was all.")),
+        own=format_plain(Text("For your own group, a colleague sets up a server.")),
+        recipe=guides.SERVER_GUIDE_PATH,
+        mine=format_plain(Text("Set up a server")),
+        guides=_EMPTY.join(guide_links),
     )
 
 
-def _person(person: Person, chosen: bool, say: Callable[[LazyText], str]) -> Markup:
-    membership, count = person.seat, person.waiting
-    role = "" if membership is None or membership.role is Role.MEMBER else say(format_role(membership.role))
+def _render_persona(persona: Persona, is_selected: bool, format_plain: Callable[[LazyText], str]) -> Markup:
+    membership, count = persona.membership, persona.pending_count
+    role = (
+        ""
+        if membership is None or membership.role is Role.MEMBER
+        else format_plain(format_role(membership.role))
+    )
     return _PERSON.format(
-        name=person.name,
-        checked=_CHECKED if chosen else "",
+        name=persona.name,
+        checked=_CHECKED if is_selected else "",
         seat=", ".join(
-            filter(None, (membership.stakeholder if membership else say(Text("not a member")), role))
+            filter(None, (membership.stakeholder if membership else format_plain(Text("not a member")), role))
         ),
-        waits=say(Plural("{n} thing waits", "{n} things wait", n=count)) if count else "",
+        waits=format_plain(Plural("{n} thing waits", "{n} things wait", n=count)) if count else "",
     )
 
 
-def message(
-    message: Message,
-    who: str,
-    posted: datetime,
+def render_channel_message(
+    message: RecordedMessage,
+    persona_name: str,
+    posted_at: datetime,
     now: datetime,
-    opens: Callable[[Button], bool],
-    chosen: str,
+    is_navigation: Callable[[Button], bool],
+    voted_payload: str,
     *,
     is_new: bool,
 ) -> Markup:
@@ -233,17 +231,17 @@ def message(
     The button whose payload is `voted_payload` is highlighted. `is_new` marks a message that arrived when
     the clock was last advanced.
     """
-    content = message.view
-    renderer = Renderer(
-        reader=replace(content.reader, now=now),
-        hidden=hidden_inputs(who=who, card=str(message.ref)),
-        opens=opens,
+    content = message.content
+    renderer = HtmlRenderer(
+        locale=replace(content.locale, now=now),
+        hidden_inputs=render_hidden_inputs(who=persona_name, card=str(message.ref)),
+        is_navigation=is_navigation,
     )
-    timestamp = Html(renderer.say(Text("{at}", at=ShortDateTime(posted))))
-    only_you = Html(renderer.say(_ONLY_YOU))
-    is_private, body = message.channel.is_private, str(renderer.cards(content.blocks))
-    if chosen:
-        button = f'name="press" value="{escape(chosen)}"'
+    timestamp = Html(renderer.render_text(Text("{at}", at=ShortDateTime(posted_at))))
+    only_you = Html(renderer.render_text(_ONLY_YOU))
+    is_private, body = message.channel.is_private, str(renderer.render_blocks(content.blocks))
+    if voted_payload:
+        button = f'name="press" value="{escape(voted_payload)}"'
         body = body.replace(button, f'{button} aria-pressed="true"')
     return _MESSAGE.format(
         id=f"m-{content.nonce}",
@@ -253,15 +251,27 @@ def message(
     )
 
 
-def answer(answer: Response, who: str, opens: Callable[[Button], bool]) -> Markup:
+def render_private_response(
+    response: Response, persona_name: str, is_navigation: Callable[[Button], bool]
+) -> Markup:
     """Render a reply or form that only the acting persona sees."""
-    renderer = Renderer(reader=answer.reader, hidden=hidden_inputs(who=who), opens=opens)
-    body = render_form(answer, renderer, 2) if isinstance(answer, Form) else renderer.cards(answer.blocks)
-    return _MESSAGE.format(id="answer", kind="private", note=Html(renderer.say(_ONLY_YOU)), body=body)
+    renderer = HtmlRenderer(
+        locale=response.locale,
+        hidden_inputs=render_hidden_inputs(who=persona_name),
+        is_navigation=is_navigation,
+    )
+    body = (
+        render_html_form(response, renderer, 2)
+        if isinstance(response, Form)
+        else renderer.render_blocks(response.blocks)
+    )
+    return _MESSAGE.format(id="answer", kind="private", note=Html(renderer.render_text(_ONLY_YOU)), body=body)
 
 
-def public(page: Reply, who: str, opens: Callable[[Button], bool]) -> Markup:
+def render_outsider_page(reply: Reply, persona_name: str, is_navigation: Callable[[Button], bool]) -> Markup:
     """Render a group's public page as the outsider sees it."""
-    renderer = Renderer(reader=page.reader, hidden=hidden_inputs(who=who), opens=opens)
+    renderer = HtmlRenderer(
+        locale=reply.locale, hidden_inputs=render_hidden_inputs(who=persona_name), is_navigation=is_navigation
+    )
     note = Text("On a real server, you would confirm your comment by a link in an e-mail.")
-    return _PUBLIC.format(note=Html(renderer.say(note)), body=renderer.cards(page.blocks))
+    return _PUBLIC.format(note=Html(renderer.render_text(note)), body=renderer.render_blocks(reply.blocks))

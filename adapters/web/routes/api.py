@@ -5,58 +5,42 @@ The engine treats each request as that person's, in a private conversation. The 
 """
 
 from __future__ import annotations
+
 import json
 from datetime import timedelta
 from hashlib import sha256
-from typing import Any
-from typing import Final
-from typing import Generic
-from typing import Self
-from pydantic import BaseModel
-from pydantic import ConfigDict
-from pydantic import ValidationError
-from pydantic import model_validator
+from typing import Any, Final, Generic, Self
+
+from pydantic import BaseModel, ConfigDict, ValidationError, model_validator
+
 from adapters.common.links.signing import LinkClaims
-from adapters.common.rate_limits import RateLimit
-from adapters.console.simulation import Post
-from adapters.console.simulation import StepResult
-from adapters.web.http.client_address import network
-from adapters.web.routes.create_group import Starting
-from adapters.web.views.feeds import JSON
+from adapters.common.rate_limits import RateLimiter
+from adapters.console.simulation import StepPost, StepResult
+from adapters.web.http.client_address import get_client_network
+from adapters.web.routes.create_group import GroupCreationPages
+from adapters.web.views.feeds import JSON_CONTENT_TYPE
 from bot.addresses import ChannelRef
-from bot.engine.platform import HttpRequest
-from bot.engine.platform import HttpResponse
-from bot.engine.platform import Services
+from bot.engine.platform import HttpRequest, HttpResponse, Services
 from bot.errors import ErrorCode
 from bot.i18n import LazyText
-from bot.models.interactions import Form
-from bot.models.interactions import PlatformInfo
-from bot.models.interactions import Request
-from bot.models.interactions import RequestSource
-from bot.models.interactions import Response
-from bot.ports import T
-from bot.ports import TokenGrant
-from bot.ports import UnavailableError
-from bot.rendering.formatter import PlainMarkup
-from bot.rendering.formatter import format_text
-from bot.rendering.plain_text import list_buttons
-from bot.rendering.plain_text import plain_form
-from bot.rendering.plain_text import render_plain_reply
-from bot.rendering.plain_text import render_plain_text
+from bot.models.interactions import Form, PlatformInfo, Request, RequestSource, Response
+from bot.ports import T, TokenGrant, UnavailableError
+from bot.rendering.formatter import PlainMarkup, format_text
+from bot.rendering.plain_text import list_buttons, render_plain_form, render_plain_reply, render_plain_text
 from bot.system import generate_key
 
-PATH: Final = "/api/commands"
-LONGEST: Final = 256 * 1024
-A_MINUTE: Final = 60
+API_PATH: Final = "/api/commands"
+MAX_REQUEST_BYTES: Final = 256 * 1024
+MAX_REQUESTS_PER_MINUTE: Final = 60
 """The limit per account, and per network for requests without a valid token."""
-_STATUS: Final[dict[ErrorCode | None, int]] = {ErrorCode.BUSY: 503, ErrorCode.FAULT: 500}
+_HTTP_STATUS: Final[dict[ErrorCode | None, int]] = {ErrorCode.BUSY: 503, ErrorCode.INTERNAL_ERROR: 500}
 """All other command errors are ordinary replies, with status 200."""
-_SHAPE: Final = (
+_USAGE_HINT: Final = (
     'Send a JSON object with "line", or with "path" or "press" and "values". Each value is a string.'
 )
 
 
-class Sent(BaseModel):
+class ApiRequestBody(BaseModel):
     """The JSON body of an API request.
 
     It has exactly one of `line` (a typed command), `path` (with `values` as a user would type them) and
@@ -72,7 +56,7 @@ class Sent(BaseModel):
     draft: str = ""
 
     @model_validator(mode="after")
-    def _is_one_thing(self) -> Self:
+    def _validate_combination(self) -> Self:
         if sum(map(bool, (self.line.strip(), self.path, self.press))) != 1:
             raise ValueError("not one of line, path and press")
         if (self.line and self.values) or (self.draft and not self.path):
@@ -80,46 +64,50 @@ class Sent(BaseModel):
         return self
 
 
-class Api(Generic[T]):
+class CommandApi(Generic[T]):
     """The handler of the command API, which registers its route when it is created."""
 
-    def __init__(self, services: Services[T], starting: Starting[T]) -> None:
-        self._engine, self._clock, self._starting = services.engine, services.clock, starting
-        self._requests = RateLimit(services.clock, A_MINUTE, timedelta(minutes=1))
-        commands = [signature.command for signature in self._engine.specs.values()]
-        self._paths = {
+    def __init__(self, services: Services[T], group_creation: GroupCreationPages[T]) -> None:
+        self._engine, self._clock, self._group_creation = services.engine, services.clock, group_creation
+        self._rate_limiter = RateLimiter(services.clock, MAX_REQUESTS_PER_MINUTE, timedelta(minutes=1))
+        commands = [signature.command for signature in self._engine.signatures.values()]
+        self._aliases = {
             name: command.path
             for command in commands
             for name in (command.get_slash_name(), *command.aliases)
-            if name and name not in self._engine.specs
+            if name and name not in self._engine.signatures
         }
         """Command paths by short name or alias, such as "poll vote" for "vote"."""
-        services.serve("POST", PATH, self.answer)
+        services.add_route("POST", API_PATH, self.handle_request)
 
-    async def answer(self, arrived: HttpRequest) -> HttpResponse:
+    async def handle_request(self, http_request: HttpRequest) -> HttpResponse:
         """Authenticate, rate-limit and validate an API request, then execute its command."""
-        scheme, _, secret = arrived.headers.get("authorization", "").partition(" ")
+        scheme, _, secret = http_request.headers.get("authorization", "").partition(" ")
         try:
             grant = await self._authenticate(secret.strip()) if scheme.casefold() == "bearer" else None
         except UnavailableError:
-            return self._refused(
+            return self._make_error_response(
                 503, ErrorCode.BUSY, "The database cannot be reached. Try again in a minute."
             )
-        rate_key = str(grant.account) if grant else f"network {network(arrived.address)}"
-        if self._requests.holds(rate_key):
-            text = f"These were {A_MINUTE} requests in a minute. Try again in a minute."
-            return self._refused(429, ErrorCode.BUSY, text, {"Retry-After": "60"})
-        self._requests.count(rate_key)
+        rate_key = (
+            str(grant.account) if grant else f"network {get_client_network(http_request.client_address)}"
+        )
+        if self._rate_limiter.is_exhausted(rate_key):
+            text = f"These were {MAX_REQUESTS_PER_MINUTE} requests in a minute. Try again in a minute."
+            return self._make_error_response(429, ErrorCode.BUSY, text, {"Retry-After": "60"})
+        self._rate_limiter.record_hit(rate_key)
         if grant is None:
             text = "Send a token: “Authorization: Bearer …”. This one is missing, wrong, expired or revoked."
-            return self._refused(401, ErrorCode.NOT_ALLOWED, text, {"WWW-Authenticate": "Bearer"})
-        if len(arrived.body) > LONGEST:
-            return self._refused(413, ErrorCode.MALFORMED, f"A request has {LONGEST} bytes at most.")
+            return self._make_error_response(401, ErrorCode.NOT_ALLOWED, text, {"WWW-Authenticate": "Bearer"})
+        if len(http_request.body) > MAX_REQUEST_BYTES:
+            return self._make_error_response(
+                413, ErrorCode.MALFORMED, f"A request has {MAX_REQUEST_BYTES} bytes at most."
+            )
         try:
-            body = Sent.model_validate_json(arrived.body)
+            body = ApiRequestBody.model_validate_json(http_request.body)
         except ValidationError:
-            return self._refused(400, ErrorCode.MALFORMED, _SHAPE)
-        return await self._perform(grant, body, arrived.headers.get("idempotency-key") or generate_key())
+            return self._make_error_response(400, ErrorCode.MALFORMED, _USAGE_HINT)
+        return await self._execute(grant, body, http_request.headers.get("idempotency-key") or generate_key())
 
     async def _authenticate(self, secret: str) -> TokenGrant | None:
         """Look up a token and record its use, with at most one write a minute.
@@ -133,88 +121,94 @@ class Api(Generic[T]):
             await store.write(lambda tx: tx.set_token_used(grant.key, now))
         return grant
 
-    async def _perform(self, grant: TokenGrant, sent: Sent, once: str) -> HttpResponse:
+    async def _execute(self, grant: TokenGrant, body: ApiRequestBody, idempotency_key: str) -> HttpResponse:
         """Execute a command, at most once for the same token, body and idempotency key."""
         account, name = grant.account, grant.name
-        digest = sha256(f"{grant.key} {once} {sent.model_dump_json()}".encode()).hexdigest()
+        digest = sha256(f"{grant.key} {idempotency_key} {body.model_dump_json()}".encode()).hexdigest()
         source = (
-            RequestSource.LINE if sent.line else RequestSource.PRESS if sent.press else RequestSource.FORM
+            RequestSource.LINE if body.line else RequestSource.CLICK if body.press else RequestSource.FORM
         )
-        path = sent.path.removeprefix("/") or sent.press
+        path = body.path.removeprefix("/") or body.press
         # For a chat account, only the platform knows who may create a group in a channel.
-        can_create_group = account.is_email and await self._starting.may_start(LinkClaims(account.user), "")
+        can_create_group = account.is_email and await self._group_creation.can_create_group(
+            LinkClaims(account.user), ""
+        )
         request = Request(
             f"api {digest}",
             account,
             ChannelRef.private(account),
             source,
-            line=sent.line,
-            path=self._paths.get(path, path),
-            given=sent.values,
-            draft=sent.draft,
-            known=PlatformInfo(auth=grant.auth, has_forms=False, may_start=can_create_group),
+            line=body.line,
+            path=self._aliases.get(path, path),
+            arguments=body.values,
+            draft=body.draft,
+            platform_info=PlatformInfo(auth=grant.auth, has_forms=False, can_create_group=can_create_group),
         )
         response = await self._engine.handle(request)
         if isinstance(response, Form):
             code: ErrorCode | None = ErrorCode.INCOMPLETE
-            text, posts = plain_form(response, response.reader), []
+            text, posts = render_plain_form(response, response.locale), []
         else:
-            code, text = response.why, render_plain_reply(response, response.reader)
+            code, text = response.error_code, render_plain_reply(response, response.locale)
             posts = [
-                Post(
+                StepPost(
                     f"dm:{name}" if channel.is_private else f"#{channel.channel}",
-                    render_plain_text(content.blocks, content.reader),
+                    render_plain_text(content.blocks, content.locale),
                     is_edit,
                 )
-                for channel, content, is_edit in response.posts
+                for channel, content, is_edit in response.messages
             ]
         step = StepResult(
-            self._clock.now(), name, sent.line or request.path, code is None, code, text, tuple(posts)
+            self._clock.now(), name, body.line or request.path, code is None, code, text, tuple(posts)
         )
-        return _json(_STATUS.get(code, 200), step.to_json() | _next_steps(response))
+        return _make_json_response(_HTTP_STATUS.get(code, 200), step.to_json() | _serialize_actions(response))
 
-    def _refused(
-        self, status: int, why: ErrorCode, text: str, headers: dict[str, str] | None = None
+    def _make_error_response(
+        self, status: int, code: ErrorCode, text: str, headers: dict[str, str] | None = None
     ) -> HttpResponse:
-        return _json(status, StepResult(self._clock.now(), None, "", False, why, text, ()).to_json(), headers)
+        return _make_json_response(
+            status, StepResult(self._clock.now(), None, "", False, code, text, ()).to_json(), headers
+        )
 
 
-def _next_steps(answer: Response) -> dict[str, Any]:
+def _serialize_actions(response: Response) -> dict[str, Any]:
     """Serialise a response's buttons, form and file. Each `send` is the body of a follow-up request."""
 
     def format_plain(text: LazyText | None) -> str | None:
-        return None if text is None else format_text(text, answer.reader, PlainMarkup())
+        return None if text is None else format_text(text, response.locale, PlainMarkup())
 
-    if not isinstance(answer, Form):
+    if not isinstance(response, Form):
         buttons = [
             {
                 "label": format_plain(button.label),
                 "send": {"press": button.path, "values": dict(button.values)},
             }
-            for button in list_buttons(answer.blocks)
+            for button in list_buttons(response.blocks)
         ]
-        file = answer.file and {"name": answer.file.name, "text": answer.file.text}
+        file = response.attachment and {"name": response.attachment.name, "text": response.attachment.text}
         return {"buttons": buttons, "window": None, "file": file}
     fields = [
         {
             "name": field.name,
             "label": format_plain(field.label),
             "hint": format_plain(field.hint),
-            "input": field.input.value,
+            "input": field.field_type.value,
             "required": field.required,
             "choices": [
                 {"value": choice.value, "label": format_plain(choice.label)} for choice in field.choices
             ],
         }
-        for field in answer.fields
+        for field in response.fields
     ]
-    values = {field.name: field.value for field in answer.fields}
-    send = {"path": answer.path, "draft": answer.draft, "values": values}
-    form = {"title": format_plain(answer.question or answer.title), "fields": fields, "send": send}
+    values = {field.name: field.value for field in response.fields}
+    send = {"path": response.path, "draft": response.draft, "values": values}
+    form = {"title": format_plain(response.subtitle or response.title), "fields": fields, "send": send}
     return {"buttons": [], "window": form, "file": None}
 
 
-def _json(status: int, body: dict[str, Any], headers: dict[str, str] | None = None) -> HttpResponse:
+def _make_json_response(
+    status: int, body: dict[str, Any], headers: dict[str, str] | None = None
+) -> HttpResponse:
     return HttpResponse(
-        status, json.dumps(body).encode(), JSON, {"Cache-Control": "no-store", **(headers or {})}
+        status, json.dumps(body).encode(), JSON_CONTENT_TYPE, {"Cache-Control": "no-store", **(headers or {})}
     )

@@ -14,51 +14,53 @@ from pathlib import Path
 from typing import Final
 
 from adapters.common.html.renderer import Html
-from adapters.web.http.server import redirect
-from adapters.web.views.layout import HTML, Navigation, PageLayout, link
+from adapters.web.http.server import make_redirect
+from adapters.web.views.layout import HTML_CONTENT_TYPE, Navigation, PageLayout, render_link
 from bot.engine.platform import HttpHandler, HttpRequest, HttpResponse
 from bot.i18n import Text
 from bot.models.interactions import UserLocale
 
-ROOT: Final = "/help"
-RECIPE: Final = f"{ROOT}/guides/server"
+HELP_PATH: Final = "/help"
+SERVER_GUIDE_PATH: Final = f"{HELP_PATH}/guides/server"
 """The guide to setting up a server."""
-_HERE: Final = Path(__file__).parents[1]
-FOLDER: Final = _HERE / "docs" if (_HERE / "docs").is_dir() else _HERE.parents[1] / "docs"
+_PACKAGE_DIR: Final = Path(__file__).parents[1]
+DOCS_DIR: Final = (
+    _PACKAGE_DIR / "docs" if (_PACKAGE_DIR / "docs").is_dir() else _PACKAGE_DIR.parents[1] / "docs"
+)
 """The documentation, which is inside the package in a wheel, and at the top level in a checkout."""
-SHEET: Final = (_HERE / "static" / "guides.css").read_bytes()
+GUIDES_CSS: Final = (_PACKAGE_DIR / "static" / "guides.css").read_bytes()
 _TEXT: Final = "text/plain; charset=utf-8"
-_KINDS: Final = {
-    ".md": HTML,
+_CONTENT_TYPES: Final = {
+    ".md": HTML_CONTENT_TYPE,
     ".svg": "image/svg+xml",
     ".webp": "image/webp",
     ".play": _TEXT,
     ".service": _TEXT,
 }
-_KEPT: Final = {"Cache-Control": "public, max-age=600"}
-_PICTURE: Final = {
-    **_KEPT,
+_CACHE_HEADERS: Final = {"Cache-Control": "public, max-age=600"}
+_ASSET_HEADERS: Final = {
+    **_CACHE_HEADERS,
     "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; sandbox",
 }
-_HEAD: Final = Html(f'<link rel="stylesheet" href="{ROOT}/guides.css">\n')
-_PLACE: Final = Navigation(menu=((f"{ROOT}/", Text("Guides")),))
+_HEAD: Final = Html(f'<link rel="stylesheet" href="{HELP_PATH}/guides.css">\n')
+_NAVIGATION: Final = Navigation(menu=((f"{HELP_PATH}/", Text("Guides")),))
 
 
 @cache
-def _files() -> Mapping[str, Path]:
+def _index_files() -> Mapping[str, Path]:
     """Map URL paths to files. No file outside this index is ever read."""
     files = {}
-    for file in FOLDER.rglob("*"):
-        if file.suffix in _KINDS:
-            files[_address(file.relative_to(FOLDER).as_posix())] = file
+    for file in DOCS_DIR.rglob("*"):
+        if file.suffix in _CONTENT_TYPES:
+            files[_get_url_path(file.relative_to(DOCS_DIR).as_posix())] = file
     return files
 
 
-def _address(name: str) -> str:
-    return f"{ROOT}/{name.removesuffix('.md').removesuffix('README')}"
+def _get_url_path(name: str) -> str:
+    return f"{HELP_PATH}/{name.removesuffix('.md').removesuffix('README')}"
 
 
-def ways_in(language: str) -> Html:
+def render_guide_links(language: str) -> Html:
     """Render the home page's links to the guides that newcomers need first."""
     entries = (
         ("", Text("Guides")),
@@ -66,36 +68,42 @@ def ways_in(language: str) -> Html:
         ("guides/costs", Text("What it costs")),
         ("guides/handover", Text("If the person who runs it leaves")),
     )
-    return Html("<br>".join(link(f"{ROOT}/{path}", label, language) for path, label in entries))
+    return Html("<br>".join(render_link(f"{HELP_PATH}/{path}", label, language) for path, label in entries))
 
 
-class Guides:
+class GuidePages:
     """The handler for `/help`, which caches each rendered guide."""
 
-    def __init__(self, frame: PageLayout) -> None:
-        self._frame = frame
-        self._pages: dict[str, bytes] = {}
+    def __init__(self, layout: PageLayout) -> None:
+        self._layout = layout
+        self._cache: dict[str, bytes] = {}
 
-    def serve(self, serve: Callable[[str, str, HttpHandler], None]) -> None:
+    def register_routes(self, add_route: Callable[[str, str, HttpHandler], None]) -> None:
         """Register the routes for `/help` and everything below it."""
-        for path in (ROOT, f"{ROOT}/*"):
-            serve("GET", path, self._answer)
+        for path in (HELP_PATH, f"{HELP_PATH}/*"):
+            add_route("GET", path, self._handle_request)
 
-    async def _answer(self, arrived: HttpRequest) -> HttpResponse:
+    async def _handle_request(self, http_request: HttpRequest) -> HttpResponse:
         """Serve a guide or one of its assets. Unknown paths redirect to the index."""
-        path, file = arrived.path, _files().get(arrived.path)
-        if path == f"{ROOT}/guides.css":
-            return HttpResponse(200, SHEET, "text/css; charset=utf-8", _KEPT)
+        path, file = http_request.path, _index_files().get(http_request.path)
+        if path == f"{HELP_PATH}/guides.css":
+            return HttpResponse(200, GUIDES_CSS, "text/css; charset=utf-8", _CACHE_HEADERS)
         if file is None:
             without_suffix = path.removesuffix(".md")
-            return redirect(without_suffix if without_suffix in _files() else f"{ROOT}/" if _files() else "/")
+            return make_redirect(
+                without_suffix
+                if without_suffix in _index_files()
+                else f"{HELP_PATH}/"
+                if _index_files()
+                else "/"
+            )
         if file.suffix != ".md":
-            return HttpResponse(200, file.read_bytes(), _KINDS[file.suffix], _PICTURE)
-        if path not in self._pages:
-            self._pages[path] = self.page(file.read_text("utf-8"), path)
-        return HttpResponse(200, self._pages[path], HTML, _KEPT)
+            return HttpResponse(200, file.read_bytes(), _CONTENT_TYPES[file.suffix], _ASSET_HEADERS)
+        if path not in self._cache:
+            self._cache[path] = self.render_guide(file.read_text("utf-8"), path)
+        return HttpResponse(200, self._cache[path], HTML_CONTENT_TYPE, _CACHE_HEADERS)
 
-    def page(self, text: str, path: str) -> bytes:
+    def render_guide(self, text: str, path: str) -> bytes:
         """Render a guide as a whole page.
 
         Args:
@@ -111,18 +119,20 @@ class Guides:
                 titles.append(next_token.content)
                 token.attrSet("id", re.sub(r"[^\w\- ]", "", next_token.content.lower()).replace(" ", "-"))
         html = markdown.renderer.render(tokens, markdown.options, {})
-        html = re.sub(r'<a href="([^"]*)">(.*?)</a>', lambda match: _link(match, path), html, flags=re.DOTALL)
-        return self._frame.page(
-            Html(f'<div class="guide">{html}</div>'), UserLocale(), _PLACE, titles[0], head=_HEAD
+        html = re.sub(
+            r'<a href="([^"]*)">(.*?)</a>', lambda match: _rewrite_link(match, path), html, flags=re.DOTALL
+        )
+        return self._layout.render_document(
+            Html(f'<div class="guide">{html}</div>'), UserLocale(), _NAVIGATION, titles[0], head=_HEAD
         )
 
 
-def _link(found: re.Match[str], path: str) -> str:
+def _rewrite_link(match: re.Match[str], path: str) -> str:
     """Resolve a relative link. A link to a file that is not served, such as source code, becomes text."""
-    href, label = found.groups()
+    href, label = match.groups()
     name, separator, fragment = href.partition("#")
     if not name or "://" in name:
-        return found[0]
+        return match[0]
     target = posixpath.normpath(posixpath.join(posixpath.dirname(path), name))
-    target = _address(target.removeprefix(f"{ROOT}/")) if target.startswith(f"{ROOT}/") else ""
-    return f'<a href="{target}{separator}{fragment}">{label}</a>' if target in _files() else label
+    target = _get_url_path(target.removeprefix(f"{HELP_PATH}/")) if target.startswith(f"{HELP_PATH}/") else ""
+    return f'<a href="{target}{separator}{fragment}">{label}</a>' if target in _index_files() else label

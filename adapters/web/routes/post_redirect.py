@@ -7,31 +7,33 @@ from collections import OrderedDict
 from dataclasses import replace
 from typing import Final
 
-from adapters.web.http.server import redirect
+from adapters.web.http.server import make_redirect
 from bot.engine.platform import HttpResponse
 from bot.frozen import frozen
 
-MOST: Final = 5000
+MAX_FLASH_PAGES: Final = 5000
 """The number of pages to keep. Each takes about 2 kB when compressed."""
-_AT: Final = "/said/"
+_PATH_PREFIX: Final = "/said/"
 
 
 @frozen
-class _Page:
-    session: str
-    sent: HttpResponse
-    instead: str
+class _StoredPage:
+    session_key: str
+    response: HttpResponse
+    canonical_path: str
 
 
 class FlashStore:
     """An in-memory store of the pages that result from form submissions."""
 
     def __init__(self) -> None:
-        self._pages: OrderedDict[str, _Page] = OrderedDict()
+        self._pages: OrderedDict[str, _StoredPage] = OrderedDict()
         self._unread: set[str] = set()
         """Pages that anyone with the key can fetch once, because browsers without cookies have no session."""
 
-    def keep(self, key: str, session: str, sent: HttpResponse, instead: str = "") -> HttpResponse:
+    def store_and_redirect(
+        self, key: str, session_key: str, response: HttpResponse, canonical_path: str = ""
+    ) -> HttpResponse:
         """Store a response, and return a redirect to it.
 
         Args:
@@ -41,21 +43,24 @@ class FlashStore:
             canonical_path: A page with the same content, to which that session is redirected instead.
         """
         page = HttpResponse(
-            sent.status, zlib.compress(sent.body, 1), sent.kind, {"Cache-Control": "no-store"}
+            response.status,
+            zlib.compress(response.body, 1),
+            response.content_type,
+            {"Cache-Control": "no-store"},
         )
-        self._pages[key] = _Page(session, page, instead)
+        self._pages[key] = _StoredPage(session_key, page, canonical_path)
         self._unread.add(key)
-        if len(self._pages) > MOST:
+        if len(self._pages) > MAX_FLASH_PAGES:
             self._unread.discard(self._pages.popitem(last=False)[0])
-        return redirect(_AT + key, headers=sent.headers)
+        return make_redirect(_PATH_PREFIX + key, headers=response.headers)
 
-    def read(self, path: str, session: str) -> HttpResponse | None:
+    def find_response(self, path: str, session_key: str) -> HttpResponse | None:
         """Return the stored page or a redirect, or None if it was evicted or belongs to another session."""
-        key = path.removeprefix(_AT)
+        key = path.removeprefix(_PATH_PREFIX)
         page = self._pages.get(key)
-        if page is None or not (key in self._unread or page.session == session):
+        if page is None or not (key in self._unread or page.session_key == session_key):
             return None
         self._unread.discard(key)
-        if page.instead and page.session == session:
-            return redirect(page.instead)
-        return replace(page.sent, body=zlib.decompress(page.sent.body))
+        if page.canonical_path and page.session_key == session_key:
+            return make_redirect(page.canonical_path)
+        return replace(page.response, body=zlib.decompress(page.response.body))

@@ -4,6 +4,7 @@ GET requests are meant to change nothing, because email scanners open every link
 """
 
 from __future__ import annotations
+
 import re
 from collections import OrderedDict
 from collections.abc import Mapping
@@ -11,120 +12,104 @@ from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
 from hashlib import sha256
-from typing import Final
-from typing import Generic
+from typing import Final, Generic
 from urllib.parse import urlencode
+
 from markupsafe import Markup
-from adapters.common.html.renderer import EMPTY_HTML
-from adapters.common.html.renderer import Html
-from adapters.common.html.renderer import Renderer
-from adapters.common.html.renderer import first_line
-from adapters.common.html.renderer import hidden_inputs
+
+from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title, render_hidden_inputs
+from adapters.common.links.group_creation import GroupCreationPolicy
 from adapters.common.links.scope import LinkScope
-from adapters.common.links.sessions import Sessions
-from adapters.common.links.sessions import TooLong
-from adapters.common.links.sessions import fields_of
-from adapters.common.links.sessions import mark_of
-from adapters.common.links.signing import REVERT_PATH
-from adapters.common.links.signing import BadSignatureError
-from adapters.common.links.signing import LinkClaims
-from adapters.common.links.signing import LinkExpiredError
-from adapters.common.links.signing import LinkPurpose
-from adapters.common.links.signing import LinkSigner
-from adapters.common.links.start import WhoStarts
-from adapters.common.rate_limits import RateLimit
+from adapters.common.links.sessions import (
+    FieldTooLongError,
+    FormSubmission,
+    SessionManager,
+    make_link_id,
+    parse_form_fields,
+)
+from adapters.common.links.signing import (
+    REVERT_PATH,
+    BadSignatureError,
+    LinkClaims,
+    LinkExpiredError,
+    LinkPurpose,
+    LinkSigner,
+)
+from adapters.common.rate_limits import RateLimiter
 from adapters.email.gateway import EmailGateway
-from adapters.email.page_links import FoundPage
-from adapters.email.page_links import find_page
-from adapters.web.http.client_address import network
-from adapters.web.http.server import redirect
-from adapters.web.routes.create_group import Starting
+from adapters.email.page_links import EntityPage, find_entity_page
+from adapters.web.http.client_address import get_client_network
+from adapters.web.http.server import make_redirect
+from adapters.web.routes.create_group import GroupCreationPages
 from adapters.web.routes.post_redirect import FlashStore
-from adapters.web.routes.public import FOR
-from adapters.web.routes.public import Guest
-from adapters.web.routes.responses import GO
-from adapters.web.routes.responses import Screens
-from adapters.web.routes.revert_email import RevertPage
-from adapters.web.routes.sign_in import SignIn
-from adapters.web.routes.sign_in import locale_of
-from adapters.web.routes.sign_in import negotiate_locale
-from adapters.web.views.command_labels import for_strangers
-from adapters.web.views.command_labels import joins
-from adapters.web.views.forms import as_sent
-from adapters.web.views.forms import filled_before
-from adapters.web.views.forms import parse_submission
-from adapters.web.views.forms import what_was_written
-from adapters.web.views.forms import with_errors
-from adapters.web.views.group_header import NEW
+from adapters.web.routes.public import CALENDAR_QUERY_PARAM, PageViewer
+from adapters.web.routes.responses import NAVIGATE_FIELD, ResponseRenderer
+from adapters.web.routes.revert_email import RevertEmailPage
+from adapters.web.routes.sign_in import SignInPages, negotiate_locale, parse_accept_language
+from adapters.web.views.command_labels import is_join_command, is_open_to_visitors
+from adapters.web.views.forms import (
+    add_form_errors,
+    make_submitted_fields,
+    parse_submission,
+    prefill_form,
+    render_entered_text,
+)
+from adapters.web.views.group_header import NEW_PAGE
 from adapters.web.views.layout import PageLayout
 from adapters.web.views.link_buttons import LinkButtons
-from bot.addresses import WEB_PLATFORM
-from bot.addresses import ChannelRef
-from bot.addresses import canonical_mailbox
-from bot.blocks import Button
-from bot.blocks import ButtonRow
-from bot.blocks import Heading
-from bot.blocks import Paragraph
-from bot.blocks import StatusLine
-from bot.engine.platform import HttpRequest
-from bot.engine.platform import HttpResponse
-from bot.engine.platform import Services
+from bot.addresses import WEB_PLATFORM, ChannelRef, canonical_mailbox
+from bot.blocks import Button, ButtonRow, Heading, Paragraph, StatusLine
+from bot.engine.platform import HttpRequest, HttpResponse, Services
 from bot.engine.user_queue import PerUserQueue
-from bot.errors import ErrorCode
-from bot.errors import FieldError
-from bot.framework.buttons import CHANGE_EMAIL
-from bot.framework.buttons import EDIT
-from bot.framework.buttons import INBOX
-from bot.framework.buttons import INVITATION
-from bot.framework.buttons import START
-from bot.framework.buttons import YES
-from bot.framework.signature import GROUP
-from bot.framework.signature import WINDOW
-from bot.framework.signature import CommandSignature
-from bot.i18n import Bold
-from bot.i18n import LazyText
-from bot.i18n import Text
-from bot.i18n import join_and
-from bot.i18n import verbatim
+from bot.errors import ErrorCode, FieldError
+from bot.framework.buttons import (
+    CHANGE_EMAIL_PATH,
+    CONTINUE_PATH,
+    CREATE_GROUP_PATH,
+    EDIT_PATH,
+    INBOX_PATH,
+    INVITATION_PATH,
+)
+from bot.framework.signature import GROUP_PARAM, OPEN_FORM_FLAG, CommandSignature
+from bot.i18n import Bold, LazyText, Text, join_and, verbatim_text
 from bot.models.auth import AuthLevel
-from bot.models.interactions import Form
-from bot.models.interactions import FormField
-from bot.models.interactions import PlatformInfo
-from bot.models.interactions import Reply
-from bot.models.interactions import Request
-from bot.models.interactions import RequestSource
-from bot.models.interactions import Response
-from bot.models.interactions import SystemActor
+from bot.models.interactions import (
+    Form,
+    FormField,
+    PlatformInfo,
+    Reply,
+    Request,
+    RequestSource,
+    Response,
+    SystemActor,
+)
 from bot.models.members import Role
-from bot.models.notifications import NO_MESSAGES
-from bot.models.notifications import fewer_messages
-from bot.ports import ADDRESSES
-from bot.ports import T
+from bot.models.notifications import OPT_OUT_COMMAND, render_unsubscribe_prompt
+from bot.ports import EMAIL_ADDRESS_NAMESPACE, T
 from bot.rendering.plain_text import list_buttons
 from bot.rendering.reply_json import deserialize_reply
 from bot.system import generate_key
-from adapters.common.links.sessions import FormSubmission
 
-_WHO_ARE_YOU: Final = (
+_IDENTITY_FIELDS: Final = (
     FormField(
         "own_name",
         Text("Your name"),
         required=True,
         hint=Text("Your name and stakeholder group appear on the public register."),
-        most=80,
+        max_length=80,
     ),
-    FormField("own_mail", Text("Your e-mail address"), required=True, most=254),
+    FormField("own_mail", Text("Your e-mail address"), required=True, max_length=254),
 )
 """The fields in which an unknown visitor identifies themselves."""
-NEWCOMERS: Final = 300
+MAX_NEWCOMERS_PER_DAY: Final = 300
 """Unknown visitors per network and command, such as commenting. This admits a conference, but not a bot."""
-_OPENED: Final = 100
+_MAX_SESSION_LINKS: Final = 100
 """The number of opened links that a session tracks, and revokes on signing out."""
-_CARRIED: Final = 4000
+_MAX_LINK_ARGUMENTS_LENGTH: Final = 4000
 """The characters of text that a link can carry. Longer links would not open."""
-_REMEMBERED: Final = 10_000
+_MAX_TRACKED_PAGES: Final = 10_000
 """The number of pages whose latest submission is remembered."""
-_LOCAL: Final = re.compile(r"/(?![/\\])[!-~]{0,300}")
+_LOCAL_PATH: Final = re.compile(r"/(?![/\\])[!-~]{0,300}")
 """Matches a path on this server."""
 
 
@@ -135,218 +120,263 @@ class PrivatePages(Generic[T]):
         self,
         services: Services[T],
         links: LinkSigner,
-        mail: EmailGateway[T],
-        frame: PageLayout,
-        who_starts: WhoStarts,
+        email: EmailGateway[T],
+        layout: PageLayout,
+        creation_policy: GroupCreationPolicy,
     ) -> None:
-        self._engine, self._vault, self._links, self._frame = services.engine, services.vault, links, frame
-        self._sessions = Sessions(links, services.engine.store, services.vault, services.clock)
-        self._sign_in = SignIn(services, links, self._sessions, mail, frame)
-        self._arriving = PerUserQueue()
+        self._engine, self._vault, self._links, self._layout = services.engine, services.vault, links, layout
+        self._sessions = SessionManager(links, services.engine.store, services.vault, services.clock)
+        self._sign_in = SignInPages(services, links, self._sessions, email, layout)
+        self._newcomer_queue = PerUserQueue()
         """A queue per mailbox, so that two links that are followed at once create only one account."""
-        self._newcomers = RateLimit(services.clock, NEWCOMERS, timedelta(days=1))
-        self._sent: OrderedDict[str, tuple[str, int]] = OrderedDict()
-        self._said = FlashStore()
+        self._newcomer_limiter = RateLimiter(services.clock, MAX_NEWCOMERS_PER_DAY, timedelta(days=1))
+        self._last_submissions: OrderedDict[str, tuple[str, int]] = OrderedDict()
+        self._flash_store = FlashStore()
         self._scope = LinkScope(services)
-        self._openings = LinkButtons(services.engine)
-        self._screens = Screens(services.engine, links, frame)
-        self.starting = Starting(services, links, self._sessions, self._sign_in, frame, who_starts)
-        services.serve("GET", "/in", self._sign_in.show)
-        services.serve("POST", "/in", self._sign_in.answer)
-        services.serve("GET", "/in/*", self.follow)
-        services.serve("POST", "/in/*", self.one_click)
-        revert = RevertPage(services.engine, links, frame)
-        services.serve("GET", f"{REVERT_PATH}*", revert.show)
-        services.serve("POST", f"{REVERT_PATH}*", revert.submit)
-        services.serve("GET", "/inbox", self.inbox)
-        services.serve("POST", "/do", self.do)
-        services.serve("GET", "/do", self.inbox)  # A browser may restore its last page by GET.
-        services.serve("GET", "/said/*", self.said)
-        services.serve("GET", "/ask/*", self.open)
+        self._link_buttons = LinkButtons(services.engine)
+        self._responses = ResponseRenderer(services.engine, links, layout)
+        self.group_creation = GroupCreationPages(
+            services, links, self._sessions, self._sign_in, layout, creation_policy
+        )
+        services.add_route("GET", "/in", self._sign_in.show_form)
+        services.add_route("POST", "/in", self._sign_in.handle_submission)
+        services.add_route("GET", "/in/*", self.open_link)
+        services.add_route("POST", "/in/*", self.handle_unsubscribe)
+        revert = RevertEmailPage(services.engine, links, layout)
+        services.add_route("GET", f"{REVERT_PATH}*", revert.show_confirmation)
+        services.add_route("POST", f"{REVERT_PATH}*", revert.handle_submission)
+        services.add_route("GET", "/inbox", self.show_inbox)
+        services.add_route("POST", "/do", self.handle_submission)
+        services.add_route("GET", "/do", self.show_inbox)  # A browser may restore its last page by GET.
+        services.add_route("GET", "/said/*", self.show_result)
+        services.add_route("GET", "/ask/*", self.show_command)
 
-    async def settle(self) -> None:
+    async def flush_emails(self) -> None:
         """Send all emails that were deferred until after a response, and wait for them."""
-        await self._sign_in.settle()
+        await self._sign_in.flush_emails()
 
     # GET handlers
 
-    async def guest(self, arrived: HttpRequest, place: str) -> Guest | None:
+    async def find_viewer(self, http_request: HttpRequest, group_address: str) -> PageViewer | None:
         """Return the signed-in viewer of a group's page or calendar, or None for an anonymous request."""
-        if arrived.path == f"/{place}.ics" and FOR in arrived.query:
-            return await self._subscriber(arrived.query[FOR], place)
-        claims = await self._sessions.of(arrived.headers)
+        if http_request.path == f"/{group_address}.ics" and CALENDAR_QUERY_PARAM in http_request.query:
+            return await self._find_calendar_viewer(http_request.query[CALENDAR_QUERY_PARAM], group_address)
+        claims = await self._sessions.find_session(http_request.headers)
         if claims is None:
             return None
-        claims = replace(claims, place=place)
-        return await self._screens.guest(claims, self._request(claims, arrived))
+        claims = replace(claims, group_address=group_address)
+        return await self._responses.load_viewer(claims, self._make_request(claims, http_request))
 
-    async def _subscriber(self, written: str, place: str) -> Guest | None:
+    async def _find_calendar_viewer(self, token: str, group_address: str) -> PageViewer | None:
         """Authenticate a calendar client by the token in its URL, because it cannot sign in."""
         with suppress(BadSignatureError, LinkExpiredError):
-            claims, _ = await self._sessions.read(LinkPurpose.CALENDAR, written)
-            return Guest(claims.account, hidden_inputs()) if claims.place == place else None
+            claims, _ = await self._sessions.verify_token(LinkPurpose.CALENDAR, token)
+            return (
+                PageViewer(claims.account, render_hidden_inputs())
+                if claims.group_address == group_address
+                else None
+            )
         return None
 
-    async def inbox(self, arrived: HttpRequest) -> HttpResponse:
+    async def show_inbox(self, http_request: HttpRequest) -> HttpResponse:
         """Show the user's inbox, or the sign-in page if there is no session."""
-        claims = await self._sessions.of(arrived.headers)
+        claims = await self._sessions.find_session(http_request.headers)
         if claims is None:
-            return self._sign_in.page(arrived, Text("Get your link"), status=403)
-        request = self._request(claims, arrived, INBOX)
+            return self._sign_in.render_page(http_request, Text("Get your link"), status=403)
+        request = self._make_request(claims, http_request, INBOX_PATH)
         response = await self._engine.handle(request)
-        sidebar = await self._sign_in.beside_inbox(claims, response.reader)
-        return await self._screens.page(claims, response, request, beside=sidebar)
+        sidebar = await self._sign_in.render_account_sidebar(claims, response.locale)
+        return await self._responses.render_page(claims, response, request, sidebar=sidebar)
 
-    async def follow(self, arrived: HttpRequest) -> HttpResponse:
+    async def open_link(self, http_request: HttpRequest) -> HttpResponse:
         """Verify a personal link, and show the page or form that it leads to.
 
         Nothing is submitted, except that a contribution is posted at once if the link is opened in the
         browser that wrote it.
         """
         try:
-            claims, issued_at = await self._sessions.read(LinkPurpose.LINK, arrived.path.removeprefix("/in/"))
+            claims, issued_at = await self._sessions.verify_token(
+                LinkPurpose.LINK, http_request.path.removeprefix("/in/")
+            )
         except LinkExpiredError as error:
-            subject = await self._was_for(error.was)
-            entered_text = _carried(error.was, arrived)
-            return self._sign_in.page(
-                arrived, Text("This link has ended"), subject, status=403, below=entered_text
+            subject = await self._describe_expired_link(error.claims)
+            entered_text = _render_link_text(error.claims, http_request)
+            return self._sign_in.render_page(
+                http_request, Text("This link has ended"), subject, status=403, footer=entered_text
             )
         except BadSignatureError:
             advice = Text("E-mail programs sometimes break long lines: copy all of it, or get a new one.")
-            return self._sign_in.page(arrived, Text("This link is not complete"), advice, status=404)
-        if claims.path == START and not claims.user:
-            return await self.starting.first(arrived)
-        link_id, path = mark_of(arrived.path.removeprefix("/in/")), claims.path or INBOX
-        claims = self._scope.opened(claims, link_id, issued_at)
-        session = await self._sessions.of(arrived.headers)
-        request = self._request(
+            return self._sign_in.render_page(
+                http_request, Text("This link is not complete"), advice, status=404
+            )
+        if claims.path == CREATE_GROUP_PATH and not claims.user:
+            return await self.group_creation.show_first_group_form(http_request)
+        link_id, path = make_link_id(http_request.path.removeprefix("/in/")), claims.path or INBOX_PATH
+        claims = self._scope.make_page_claims(claims, link_id, issued_at)
+        session = await self._sessions.find_session(http_request.headers)
+        request = self._make_request(
             claims,
-            arrived,
+            http_request,
             path,
-            claims.given,
-            RequestSource.PRESS if not claims.place else RequestSource.FORM,
+            claims.arguments,
+            RequestSource.CLICK if not claims.group_address else RequestSource.FORM,
         )
         if (
             claims.name
-            and self._sessions.has_written(claims, arrived.headers)
-            and not await self._scope.was_used(claims)
+            and self._sessions.is_author_browser(claims, http_request.headers)
+            and not await self._scope.is_used(claims)
         ):
-            return await self._post_written(claims, session, arrived)
-        if (claims.path, claims.given) == NO_MESSAGES:
-            ctx = await self._screens.call(self._request(claims, arrived))
-            response: Response = Reply(fewer_messages(), reader=ctx.locale)
-        elif self._reads(path):
-            auth = session.auth if session and session.user == claims.user else claims.auth
-            page_request = self._request(claims, arrived, path, claims.given, RequestSource.PAGE)
+            return await self._post_contribution(claims, session, http_request)
+        if (claims.path, claims.arguments) == OPT_OUT_COMMAND:
+            ctx = await self._responses.load_context(self._make_request(claims, http_request))
+            response: Response = Reply(render_unsubscribe_prompt(), locale=ctx.locale)
+        elif self._is_read_only(path):
+            auth = session.auth_level if session and session.user == claims.user else claims.auth_level
+            page_request = self._make_request(
+                claims, http_request, path, claims.arguments, RequestSource.PAGE
+            )
             response = await self._engine.handle(_with_auth(page_request, auth))
-        elif WINDOW in claims.given:  # A draft holds values that the form cannot carry.
-            response = await self._engine.form(self._request(claims, arrived, path, claims.given))
-            claims = replace(claims, given={})
-        elif GROUP in claims.given or path == CHANGE_EMAIL:
-            response = await self._asked_first(claims, arrived)
+        elif OPEN_FORM_FLAG in claims.arguments:  # A draft holds values that the form cannot carry.
+            response = await self._engine.open_form(
+                self._make_request(claims, http_request, path, claims.arguments)
+            )
+            claims = replace(claims, arguments={})
+        elif GROUP_PARAM in claims.arguments or path == CHANGE_EMAIL_PATH:
+            response = await self._make_confirmation(claims, http_request)
         else:
-            response = await self._engine.form(
-                self._request(claims, arrived, path, claims.given, RequestSource.FORM), keep=False
+            response = await self._engine.open_form(
+                self._make_request(claims, http_request, path, claims.arguments, RequestSource.FORM),
+                save_draft=False,
             )
             # The visitor filled in the form before requesting the link.
             if claims.name and isinstance(response, Form):
-                response = filled_before(response, claims.given, ends=joins(self._engine.specs[claims.path]))
-        if is_restricted := await self._scope.is_limited(claims, session):
-            if path == INBOX and isinstance(response, Reply):
-                items = self._scope.of_inbox(claims, response.blocks)
+                response = prefill_form(
+                    response,
+                    claims.arguments,
+                    only_missing=is_join_command(self._engine.signatures[claims.path]),
+                )
+        if is_restricted := await self._scope.is_restricted(claims, session):
+            if path == INBOX_PATH and isinstance(response, Reply):
+                items = self._scope.filter_inbox(claims, response.blocks)
                 response = replace(response, blocks=(Heading(Text("Inbox")), *items) if items else ())
-            if not claims.about or (isinstance(response, Reply) and not response.blocks):
-                return self._sign_in.link_was_used(arrived)
+            if not claims.scope or (isinstance(response, Reply) and not response.blocks):
+                return self._sign_in.render_link_used(http_request)
         is_new_in_session = (
-            session is not None and session.user == claims.user and link_id not in session.opened
+            session is not None and session.user == claims.user and link_id not in session.link_ids
         )
-        headers = self._sessions.begun(_opens(session, link_id)) if session and is_new_in_session else None
-        invitation = await self._invitation(claims, arrived) if self._reads(path) else None
-        return await self._screens.page(
+        headers = (
+            self._sessions.make_sign_in_headers(_add_link_ids(session, link_id))
+            if session and is_new_in_session
+            else None
+        )
+        invitation = await self._find_invitation(claims, http_request) if self._is_read_only(path) else None
+        return await self._responses.render_page(
             claims,
             response,
             request,
-            given=claims.given,
+            arguments=claims.arguments,
             headers=headers,
-            invited=invitation,
-            is_limited=is_restricted,
-            below=_carried(claims, arrived) if isinstance(response, Reply) else EMPTY_HTML,
+            invitation=invitation,
+            is_restricted=is_restricted,
+            footer=_render_link_text(claims, http_request) if isinstance(response, Reply) else EMPTY_HTML,
         )
 
-    async def _post_written(
-        self, who: LinkClaims, session: LinkClaims | None, arrived: HttpRequest
+    async def _post_contribution(
+        self, claims: LinkClaims, session: LinkClaims | None, http_request: HttpRequest
     ) -> HttpResponse:
         """Post the contribution that an unknown visitor submitted, now that their address is confirmed."""
-        request = self._request(
-            who, arrived, who.path, who.given, RequestSource.FORM, id=f"web link {who.opened}"
+        request = self._make_request(
+            claims,
+            http_request,
+            claims.path,
+            claims.arguments,
+            RequestSource.FORM,
+            id=f"web link {claims.link_ids}",
         )
-        async with self._arriving.of(canonical_mailbox(who.mail)):
-            return await self._greet(request, FormSubmission(who, session, as_sent(who.given)), who, arrived)
+        async with self._newcomer_queue.acquire(canonical_mailbox(claims.email)):
+            return await self._execute_as_newcomer(
+                request,
+                FormSubmission(claims, session, make_submitted_fields(claims.arguments)),
+                claims,
+                http_request,
+            )
 
-    async def said(self, arrived: HttpRequest) -> HttpResponse:
+    async def show_result(self, http_request: HttpRequest) -> HttpResponse:
         """Show the result of a form submission, or redirect to the inbox if it is not available."""
-        session = await self._sessions.of(arrived.headers)
-        page = self._said.read(arrived.path, session.key if session else "")
+        session = await self._sessions.find_session(http_request.headers)
+        page = self._flash_store.find_response(http_request.path, session.key if session else "")
         if page is None and session is not None:  # The server may have restarted since the submission.
-            page = await self._said_before(session, arrived)
-        return page or redirect("/inbox")
+            page = await self._load_stored_reply(session, http_request)
+        return page or make_redirect("/inbox")
 
-    async def _said_before(self, session: LinkClaims, arrived: HttpRequest) -> HttpResponse | None:
+    async def _load_stored_reply(self, session: LinkClaims, http_request: HttpRequest) -> HttpResponse | None:
         """Render the reply that was stored under the request's idempotency key, if it is this session's."""
         try:
-            claims, _ = self._links.read(LinkPurpose.SAID, arrived.path.removeprefix("/said/"))
+            claims, _ = self._links.verify(LinkPurpose.FLASH, http_request.path.removeprefix("/said/"))
         except (BadSignatureError, LinkExpiredError):
             return None
-        stored = await self._engine.store.read(lambda tx: tx.recall(claims.path))
+        stored = await self._engine.store.read(lambda tx: tx.find_stored_reply(claims.path))
         if stored is None or claims.key != session.key:
             return None
-        reply = deserialize_reply(stored) if stored else Reply.of(Text("This was done already."))
-        request = self._request(session, arrived)
-        ctx = await self._screens.call(request)
-        return await self._screens.page(session, replace(reply, reader=ctx.locale), request)
+        reply = deserialize_reply(stored) if stored else Reply.from_text(Text("This was done already."))
+        request = self._make_request(session, http_request)
+        ctx = await self._responses.load_context(request)
+        return await self._responses.render_page(session, replace(reply, locale=ctx.locale), request)
 
-    async def open(self, arrived: HttpRequest) -> HttpResponse:
+    async def show_command(self, http_request: HttpRequest) -> HttpResponse:
         """Show the reply or form of the command at `/ask/…` to a signed-in user."""
-        path = arrived.path.removeprefix("/ask/").replace(".", " ")
-        signature = self._engine.specs.get(path)
-        claims = await self._sessions.of(arrived.headers)
+        path = http_request.path.removeprefix("/ask/").replace(".", " ")
+        signature = self._engine.signatures.get(path)
+        claims = await self._sessions.find_session(http_request.headers)
         if claims is None:
-            return redirect("/inbox")
-        request = self._request(claims, arrived, path, arrived.query)
+            return make_redirect("/inbox")
+        request = self._make_request(claims, http_request, path, http_request.query)
         if signature is None:
-            current_path = f"{arrived.path}?{urlencode(arrived.query)}"
-            page = await self._screens.new(claims, request, current_path) if path == NEW else None
-            return page or redirect("/inbox")
-        if not self._openings.address(Button(signature.command.description, path, (*arrived.query.items(),))):
-            response = await self._engine.form(replace(request, source=RequestSource.FORM), keep=False)
+            current_path = f"{http_request.path}?{urlencode(http_request.query)}"
+            page = (
+                await self._responses.render_new_page(claims, request, current_path)
+                if path == NEW_PAGE
+                else None
+            )
+            return page or make_redirect("/inbox")
+        if not self._link_buttons.get_command_url(
+            Button(signature.command.description, path, (*http_request.query.items(),))
+        ):
+            response = await self._engine.open_form(
+                replace(request, source=RequestSource.FORM), save_draft=False
+            )
         elif signature.command.read_only:
-            response = await self._answer(request, claims)
+            response = await self._call_engine(request, claims)
         else:
-            response = await self._engine.form(request, keep=False)
-        if canonical_path := self._openings.instead(path, request.given, response):
-            return redirect(canonical_path)
-        hidden_values = dict(response.kept) if isinstance(response, Form) else None
-        return await self._screens.page(claims, response, request, given=hidden_values)
+            response = await self._engine.open_form(request, save_draft=False)
+        if canonical_path := self._link_buttons.get_canonical_url(path, request.arguments, response):
+            return make_redirect(canonical_path)
+        hidden_values = dict(response.draft_values) if isinstance(response, Form) else None
+        return await self._responses.render_page(claims, response, request, arguments=hidden_values)
 
-    async def by_id(self, arrived: HttpRequest, group_id: str, short: str) -> HttpResponse | None:
+    async def redirect_to_entity(
+        self, http_request: HttpRequest, group_id: str, short_id: str
+    ) -> HttpResponse | None:
         """Redirect a member to an entity's page, from a URL that has the group's id instead of its address.
 
         Returns:
             The redirect, or None if the user is not a member or the entity has no page.
         """
-        claims = await self._sessions.of(arrived.headers)
+        claims = await self._sessions.find_session(http_request.headers)
         if claims is None:
-            return redirect("/inbox")
-        request = self._request(claims, arrived, given={GROUP: group_id})
+            return make_redirect("/inbox")
+        request = self._make_request(claims, http_request, arguments={GROUP_PARAM: group_id})
 
-        def load(tx: T) -> FoundPage | None:
-            ctx = self._engine.make_context(tx, request, request.given)
-            return find_page(ctx, short) if ctx.membership_or_none else None
+        def load(tx: T) -> EntityPage | None:
+            ctx = self._engine.make_context(tx, request, request.arguments)
+            return find_entity_page(ctx, short_id) if ctx.membership_or_none else None
 
         page = await self._engine.store.read(load)
-        return page and redirect(f"/ask/{page.path.replace(' ', '.')}?{urlencode(page.given)}")
+        return page and make_redirect(f"/ask/{page.path.replace(' ', '.')}?{urlencode(page.arguments)}")
 
-    async def ask(self, arrived: HttpRequest, place: str, below: str) -> HttpResponse | None:
+    async def show_group_form(
+        self, http_request: HttpRequest, group_address: str, subpath: str
+    ) -> HttpResponse | None:
         """Show a group's "New" page, or a command's form prefilled from the query string.
 
         If the command is open to anyone, a visitor who is not signed in is also asked to identify themselves.
@@ -354,110 +384,134 @@ class PrivatePages(Generic[T]):
         Returns:
             The page, or None if it does not exist for this visitor.
         """
-        path = below.removeprefix("ask/").replace(".", " ")
-        signature = self._engine.specs.get(path)
-        claims = await self._sessions.of(arrived.headers)
-        claims = replace(claims or LinkClaims(""), place=place)
-        if below == NEW:
-            return await self._screens.new(claims, self._request(claims, arrived), arrived.path)
+        path = subpath.removeprefix("ask/").replace(".", " ")
+        signature = self._engine.signatures.get(path)
+        claims = await self._sessions.find_session(http_request.headers)
+        claims = replace(claims or LinkClaims(""), group_address=group_address)
+        if subpath == NEW_PAGE:
+            return await self._responses.render_new_page(
+                claims, self._make_request(claims, http_request), http_request.path
+            )
         if signature is None or signature.command.read_only:
             return None
-        request = self._request(claims, arrived, path, arrived.query, RequestSource.FORM)
-        ctx = await self._screens.call(request)
+        request = self._make_request(claims, http_request, path, http_request.query, RequestSource.FORM)
+        ctx = await self._responses.load_context(request)
         public_from = ctx.group_or_none.public_from if ctx.group_or_none else None
         if ctx.membership_or_none is None and (public_from is None or public_from > ctx.now):
             return None
-        if not claims.user and not for_strangers(signature):
-            return self._sign_in.page(
-                arrived, Text("This page is for members of {group}", group=ctx.group.name), status=403
+        if not claims.user and not is_open_to_visitors(signature):
+            return self._sign_in.render_page(
+                http_request, Text("This page is for members of {group}", group=ctx.group.name), status=403
             )
-        if not claims.user and not self._sign_in.works:
-            names = await self._engine.store.read(lambda tx: tx.in_role(ctx.group.id, Role.COORDINATOR))
+        if not claims.user and not self._sign_in.can_send_links:
+            names = await self._engine.store.read(
+                lambda tx: tx.list_officer_names(ctx.group.id, Role.COORDINATOR)
+            )
             advice = Text("{names} can let you in.", names=join_and(*names))
-            return self._sign_in.page(arrived, Text("Join {group}", group=ctx.group.name), advice)
-        return await self._screens.page(
-            claims, await self._form(claims, request), request, given=arrived.query
+            return self._sign_in.render_page(http_request, Text("Join {group}", group=ctx.group.name), advice)
+        return await self._responses.render_page(
+            claims, await self._load_form(claims, request), request, arguments=http_request.query
         )
 
-    async def form_on_page(self, arrived: HttpRequest, place: str, button: Button) -> Html:
+    async def render_embedded_form(
+        self, http_request: HttpRequest, group_address: str, button: Button
+    ) -> Html:
         """Render a button's form without its title, or empty HTML if the visitor may not use it."""
-        claims = replace(await self._sessions.of(arrived.headers) or LinkClaims(""), place=place)
-        request = self._request(claims, arrived, button.path, dict(button.values), RequestSource.FORM)
-        form = await self._form(claims, request)
+        claims = replace(
+            await self._sessions.find_session(http_request.headers) or LinkClaims(""),
+            group_address=group_address,
+        )
+        request = self._make_request(
+            claims, http_request, button.path, dict(button.values), RequestSource.FORM
+        )
+        form = await self._load_form(claims, request)
         if not isinstance(form, Form):
             return EMPTY_HTML
-        return self._screens.form(
-            form, await self._screens.guest(claims, request), request.given, has_title=False
+        return self._responses.render_form(
+            form, await self._responses.load_viewer(claims, request), request.arguments, has_title=False
         )
 
-    async def _form(self, who: LinkClaims, request: Request) -> Response:
-        response = await self._engine.form(request, keep=False)
-        if not who.user and isinstance(response, Form):
-            return _asks_who(response, self._engine.specs[request.path])
+    async def _load_form(self, claims: LinkClaims, request: Request) -> Response:
+        response = await self._engine.open_form(request, save_draft=False)
+        if not claims.user and isinstance(response, Form):
+            return _add_identity_fields(response, self._engine.signatures[request.path])
         return response
 
     # POST handlers
 
-    async def do(self, arrived: HttpRequest) -> HttpResponse:
+    async def handle_submission(self, http_request: HttpRequest) -> HttpResponse:
         """Authenticate and execute a button click or form submission from any page."""
         try:
-            submission = await self._sessions.posted(arrived)
+            submission = await self._sessions.verify_submission(http_request)
             claims = submission.page
-            if submission.one(GO):
-                return await self._go(submission, arrived)
+            if submission.get_value(NAVIGATE_FIELD):
+                return await self._sign_in_and_redirect(submission, http_request)
             request = parse_submission(
-                submission.fields, self._request(claims, arrived, id=self._id(submission))
+                submission.fields,
+                self._make_request(claims, http_request, id=self._make_request_id(submission)),
             )
         except LinkExpiredError as error:
-            return await self._too_old(error.was, arrived)
-        except TooLong:
-            return self._too_long(arrived, Text("Your text is too long."))
+            return await self._handle_expired_page(error.claims, http_request)
+        except FieldTooLongError:
+            return self._render_too_long(http_request, Text("Your text is too long."))
         except (BadSignatureError, ValueError):
-            return self._sign_in.page(arrived, Text("Get your link"), status=403, below=_written(arrived))
+            return self._sign_in.render_page(
+                http_request, Text("Get your link"), status=403, footer=_render_submitted_text(http_request)
+            )
         if not claims.user:
-            return await self._introduce(request, claims, arrived)
+            return await self._send_confirmation_link(request, claims, http_request)
         if not claims.name:
-            return await self._do(request, submission, claims, arrived)
-        async with self._arriving.of(canonical_mailbox(claims.mail)):
-            return await self._greet(request, submission, claims, arrived)
+            return await self._execute(request, submission, claims, http_request)
+        async with self._newcomer_queue.acquire(canonical_mailbox(claims.email)):
+            return await self._execute_as_newcomer(request, submission, claims, http_request)
 
-    async def _go(self, posted: FormSubmission, arrived: HttpRequest) -> HttpResponse:
+    async def _sign_in_and_redirect(
+        self, submission: FormSubmission, http_request: HttpRequest
+    ) -> HttpResponse:
         """Start a session for a user who arrived by link, and redirect to the page that they chose.
 
         Raises:
             BadSignatureError: The target is not a local path, or the user is unknown.
         """
-        claims, target = posted.page, posted.one(GO)
-        if not claims.user or claims.name or not _LOCAL.fullmatch(target):
+        claims, target = submission.page, submission.get_value(NAVIGATE_FIELD)
+        if not claims.user or claims.name or not _LOCAL_PATH.fullmatch(target):
             raise BadSignatureError
-        if await self._scope.is_limited(claims, posted.session):
-            return self._sign_in.link_was_used(arrived)
-        session = await self._get_session(posted, claims, is_limited=False)
-        await self._scope.use(claims)
-        return redirect(target, headers=self._sessions.begun(session))
+        if await self._scope.is_restricted(claims, submission.session):
+            return self._sign_in.render_link_used(http_request)
+        session = await self._get_session(submission, claims, is_restricted=False)
+        await self._scope.mark_used(claims)
+        return make_redirect(target, headers=self._sessions.make_sign_in_headers(session))
 
-    async def _too_old(self, page: LinkClaims, arrived: HttpRequest) -> HttpResponse:
+    async def _handle_expired_page(self, page: LinkClaims, http_request: HttpRequest) -> HttpResponse:
         """Respond to a submission from an expired page, executing nothing and keeping the entered text."""
-        title, session = Text("This page is too old"), await self._sessions.of(arrived.headers)
-        claims = replace(session or LinkClaims(""), place=page.place)
+        title, session = Text("This page is too old"), await self._sessions.find_session(http_request.headers)
+        claims = replace(session or LinkClaims(""), group_address=page.group_address)
         with suppress(BadSignatureError, ValueError):
-            request = parse_submission(fields_of(arrived), self._request(claims, arrived))
+            request = parse_submission(
+                parse_form_fields(http_request), self._make_request(claims, http_request)
+            )
             if request.source is RequestSource.FORM and not request.draft and claims.user == page.user:
                 expiry_error = FieldError(
                     "", Text("This page was open for a long time. Please send it again.")
                 )
-                return await self._asks_again(request, claims, expiry_error)
+                return await self._render_form_error(request, claims, expiry_error)
         if session is None or session.user != page.user:
-            return self._sign_in.page(arrived, title, status=403, below=_written(arrived))
-        request = self._request(claims, arrived)
+            return self._sign_in.render_page(
+                http_request, title, status=403, footer=_render_submitted_text(http_request)
+            )
+        request = self._make_request(claims, http_request)
         advice = Paragraph(Text("Nothing was changed. Go back, load the page again, and press once more."))
         reply = Reply(
-            (Heading(title), advice), ErrorCode.NOT_ALLOWED, reader=(await self._screens.call(request)).locale
+            (Heading(title), advice),
+            ErrorCode.NOT_ALLOWED,
+            locale=(await self._responses.load_context(request)).locale,
         )
-        return await self._screens.page(claims, reply, request, below=_written(arrived))
+        return await self._responses.render_page(
+            claims, reply, request, footer=_render_submitted_text(http_request)
+        )
 
-    async def _greet(
-        self, request: Request, posted: FormSubmission, who: LinkClaims, arrived: HttpRequest
+    async def _execute_as_newcomer(
+        self, request: Request, submission: FormSubmission, claims: LinkClaims, http_request: HttpRequest
     ) -> HttpResponse:
         """Execute the request of a visitor who has just confirmed their email address.
 
@@ -465,286 +519,347 @@ class PrivatePages(Generic[T]):
         someone else, so only the exact known address opens an existing account. For a variant, a new link
         is sent to the known address.
         """
-        accounts = await self._sign_in.in_mailbox(who.mail)
-        client_network = network(arrived.address)
-        signature = self._engine.specs.get(request.path)
-        if client_network and signature is not None and not joins(signature):
-            if self._newcomers.holds(f"{client_network} {request.path}"):
+        accounts = await self._sign_in.get_mailbox_accounts(claims.email)
+        client_network = get_client_network(http_request.client_address)
+        signature = self._engine.signatures.get(request.path)
+        if client_network and signature is not None and not is_join_command(signature):
+            if self._newcomer_limiter.is_exhausted(f"{client_network} {request.path}"):
                 title = Text("Very many people wrote from your network today. Try again tomorrow.")
-                return self._sign_in.page(arrived, title, status=429)
-            self._newcomers.count(f"{client_network} {request.path}")
+                return self._sign_in.render_page(http_request, title, status=429)
+            self._newcomer_limiter.record_hit(f"{client_network} {request.path}")
         same_account = next(
-            (account for account, address in accounts.items() if address.casefold() == who.mail.casefold()),
+            (
+                account
+                for account, address in accounts.items()
+                if address.casefold() == claims.email.casefold()
+            ),
             None,
         )
         if accounts and same_account is None:
-            link_claims = LinkClaims(generate_key(), request.path, request.given, who.place, name=who.name)
-            return await self._sign_in.invite(next(iter(accounts.values())), link_claims, arrived)
+            link_claims = LinkClaims(
+                generate_key(), request.path, request.arguments, claims.group_address, name=claims.name
+            )
+            return await self._sign_in.request_link(next(iter(accounts.values())), link_claims, http_request)
         if same_account is not None:
-            who = replace(who, user=same_account.user)
-        return await self._do(replace(request, actor=who.account), posted, who, arrived)
+            claims = replace(claims, user=same_account.user)
+        return await self._execute(replace(request, actor=claims.account), submission, claims, http_request)
 
-    async def _do(
-        self, request: Request, posted: FormSubmission, who: LinkClaims, arrived: HttpRequest
+    async def _execute(
+        self, request: Request, submission: FormSubmission, claims: LinkClaims, http_request: HttpRequest
     ) -> HttpResponse:
         """Execute a submission within its link's scope, update the session, and redirect to the result."""
-        is_restricted = await self._scope.is_limited(who, posted.session)
-        if is_restricted and not await self._scope.allows(who, request):
-            return self._sign_in.link_was_used(arrived)
-        session = await self._get_session(posted, who, is_limited=is_restricted)
-        request = _with_auth(request, AuthLevel.LINK if is_restricted else session.auth)
-        if not who.name:
-            await self._scope.use(who)
-        resolved = await self._scope.meant(request) or request
-        response = await self._answer(request, who)
-        has_changed = isinstance(response, Reply) and response.accepted and not self._reads(request.path)
-        if who.name and not has_changed:  # A newcomer gets no session until their email address is stored.
-            return await self._screens.page(who, response, resolved, below=_lost(response, posted))
-        if who.name:
-            await self._scope.use(who)
+        is_restricted = await self._scope.is_restricted(claims, submission.session)
+        if is_restricted and not await self._scope.is_allowed(claims, request):
+            return self._sign_in.render_link_used(http_request)
+        session = await self._get_session(submission, claims, is_restricted=is_restricted)
+        request = _with_auth(request, AuthLevel.LINK if is_restricted else session.auth_level)
+        if not claims.name:
+            await self._scope.mark_used(claims)
+        resolved = await self._scope.resolve_request(request) or request
+        response = await self._call_engine(request, claims)
+        has_changed = (
+            isinstance(response, Reply) and response.accepted and not self._is_read_only(request.path)
+        )
+        if claims.name and not has_changed:  # A newcomer gets no session until their email address is stored.
+            return await self._responses.render_page(
+                claims, response, resolved, footer=_render_rejected_text(response, submission)
+            )
+        if claims.name:
+            await self._scope.mark_used(claims)
         subject_link: Html | Markup = EMPTY_HTML
-        footer: Html | Markup = _lost(response, posted)
+        footer: Html | Markup = _render_rejected_text(response, submission)
         if isinstance(response, Reply) and has_changed:
-            subject_link = await self._screens.about(who, resolved, response)
-            if who.name and who.mail and not is_restricted:
-                if not await self._sign_in.address_of(who):
-                    await self._vault.put(ADDRESSES, str(who.account), who.mail)
-                self._links.together.note(str(who.account), network(arrived.address))
-            if session.is_unreported and not response.is_farewell:
-                summary = response.brief or first_line(response.instead or response.blocks)
-                if request.path != CHANGE_EMAIL:  # That command notifies the previous address.
-                    self._sign_in.later(self._sign_in.confirm(who, summary, response.reader, request))
+            subject_link = await self._responses.render_subject_link(claims, resolved, response)
+            if claims.name and claims.email and not is_restricted:
+                if not await self._sign_in.get_email_address(claims):
+                    await self._vault.put(EMAIL_ADDRESS_NAMESPACE, str(claims.account), claims.email)
+                self._links.join_tracker.record_request(
+                    str(claims.account), get_client_network(http_request.client_address)
+                )
+            if session.is_unreported and not response.is_user_erased:
+                summary = response.summary_line or get_title(response.stored_blocks or response.blocks)
+                if request.path != CHANGE_EMAIL_PATH:  # That command notifies the previous address.
+                    self._sign_in.run_in_background(
+                        self._sign_in.send_action_notice(claims, summary, response.locale, request)
+                    )
                 session = replace(session, is_unreported=False)
-            footer = EMPTY_HTML if is_restricted else await self._screens.more(who, request, response)
-        headers = {} if is_restricted or session == posted.session else self._sessions.begun(session)
-        who = who if is_restricted else LinkClaims(who.user, place=who.place)
-        page = await self._screens.page(
-            who,
+            footer = (
+                EMPTY_HTML
+                if is_restricted
+                else await self._responses.render_inbox_reminder(claims, request, response)
+            )
+        headers = (
+            {}
+            if is_restricted or session == submission.session
+            else self._sessions.make_sign_in_headers(session)
+        )
+        claims = claims if is_restricted else LinkClaims(claims.user, group_address=claims.group_address)
+        page = await self._responses.render_page(
+            claims,
             response,
             resolved,
-            about=subject_link,
-            below=footer,
+            subject_link=subject_link,
+            footer=footer,
             headers=headers,
-            is_limited=is_restricted,
+            is_restricted=is_restricted,
         )
-        flash_key = self._links.sign(LinkPurpose.SAID, LinkClaims("", request.id, key=session.key))
+        flash_key = self._links.sign(LinkPurpose.FLASH, LinkClaims("", request.id, key=session.key))
         canonical_path = (
             ""
             if is_restricted or has_changed
-            else self._openings.instead(resolved.path, resolved.given, response)
+            else self._link_buttons.get_canonical_url(resolved.path, resolved.arguments, response)
         )
-        return self._said.keep(flash_key, session.key, page, canonical_path)
+        return self._flash_store.store_and_redirect(flash_key, session.key, page, canonical_path)
 
-    async def _get_session(self, posted: FormSubmission, who: LinkClaims, *, is_limited: bool) -> LinkClaims:
+    async def _get_session(
+        self, submission: FormSubmission, claims: LinkClaims, *, is_restricted: bool
+    ) -> LinkClaims:
         """Return the browser's session, or a new one. A sign-in link verifies it, unless another page has used it."""
-        session = posted.session
-        if session is None or session.user != who.user:
+        session = submission.session
+        if session is None or session.user != claims.user:
             session = LinkClaims(
-                who.user, is_unreported=is_limited or not who.name, started_at=posted.received_at
+                claims.user, is_unreported=is_restricted or not claims.name, started_at=submission.received_at
             )
-        if who.by_link and who.is_verified and not await self._scope.is_limited(who, None):
+        if claims.is_from_link and claims.is_verified and not await self._scope.is_restricted(claims, None):
             session = replace(session, is_verified=True)
-        return replace(_opens(session, who.opened), key=session.key or generate_key())
+        return replace(_add_link_ids(session, claims.link_ids), key=session.key or generate_key())
 
-    async def one_click(self, arrived: HttpRequest) -> HttpResponse:
+    async def handle_unsubscribe(self, http_request: HttpRequest) -> HttpResponse:
         """Execute a restricted link's command without showing a page, for one-click unsubscribe (RFC 8058)."""
         try:
-            claims, _ = await self._sessions.read(LinkPurpose.LINK, arrived.path.removeprefix("/in/"))
+            claims, _ = await self._sessions.verify_token(
+                LinkPurpose.LINK, http_request.path.removeprefix("/in/")
+            )
         except (BadSignatureError, LinkExpiredError):
             return HttpResponse(404)
-        if claims.is_limited:
-            source = RequestSource.PRESS if GROUP in claims.given else RequestSource.FORM
+        if claims.is_restricted:
+            source = RequestSource.CLICK if GROUP_PARAM in claims.arguments else RequestSource.FORM
             await self._engine.handle(
-                self._request(claims, arrived, claims.path, claims.given, source, id=generate_key())
+                self._make_request(
+                    claims, http_request, claims.path, claims.arguments, source, id=generate_key()
+                )
             )
         return HttpResponse(200)
 
     # Helpers
 
-    async def _asked_first(self, who: LinkClaims, arrived: HttpRequest) -> Reply:
+    async def _make_confirmation(self, claims: LinkClaims, http_request: HttpRequest) -> Reply:
         """Build a reply with the button that runs a link's command."""
-        ctx = await self._screens.call(self._request(who, arrived))
-        command = self._engine.specs[who.path].command
-        address = (Paragraph(verbatim(who.mail)),) if who.path == CHANGE_EMAIL else ()
-        button = Button(command.title or command.description, who.path, tuple(who.given.items()))
-        return Reply((Heading(command.description), *address, ButtonRow((button,))), reader=ctx.locale)
+        ctx = await self._responses.load_context(self._make_request(claims, http_request))
+        command = self._engine.signatures[claims.path].command
+        address = (Paragraph(verbatim_text(claims.email)),) if claims.path == CHANGE_EMAIL_PATH else ()
+        button = Button(command.title or command.description, claims.path, tuple(claims.arguments.items()))
+        return Reply((Heading(command.description), *address, ButtonRow((button,))), locale=ctx.locale)
 
-    async def _invitation(self, who: LinkClaims, arrived: HttpRequest) -> Reply | None:
+    async def _find_invitation(self, claims: LinkClaims, http_request: HttpRequest) -> Reply | None:
         """Return the invitation to the link's group, if the user has not been active there yet."""
-        if GROUP not in who.given:
+        if GROUP_PARAM not in claims.arguments:
             return None
-        arguments = {GROUP: who.given[GROUP]}
+        arguments = {GROUP_PARAM: claims.arguments[GROUP_PARAM]}
         response = await self._engine.handle(
-            self._request(who, arrived, INVITATION, arguments, RequestSource.PAGE)
+            self._make_request(claims, http_request, INVITATION_PATH, arguments, RequestSource.PAGE)
         )
         return response if isinstance(response, Reply) and response.accepted and response.blocks else None
 
-    async def _was_for(self, who: LinkClaims) -> LazyText | None:
+    async def _describe_expired_link(self, claims: LinkClaims) -> LazyText | None:
         """Return the title and status of an expired link's entity, if they are public."""
-        channel = ChannelRef.private(who.account)
-        request = Request("", SystemActor.PUBLIC, channel, RequestSource.PAGE, path=who.path, given=who.given)
-        response = await self._engine.handle(request) if who.path and self._reads(who.path) else None
+        channel = ChannelRef.private(claims.account)
+        request = Request(
+            "", SystemActor.PUBLIC, channel, RequestSource.PAGE, path=claims.path, arguments=claims.arguments
+        )
+        response = (
+            await self._engine.handle(request) if claims.path and self._is_read_only(claims.path) else None
+        )
         if not isinstance(response, Reply) or not response.accepted:
             return None
         statuses = [block.line for block in response.blocks if isinstance(block, StatusLine)]
         return Text(
             "{what} {state}",
-            what=Bold(first_line(response.blocks)),
+            what=Bold(get_title(response.blocks)),
             state=statuses[0] if statuses else Text(""),
         )
 
-    def _request(
+    def _make_request(
         self,
-        who: LinkClaims,
-        arrived: HttpRequest,
+        claims: LinkClaims,
+        http_request: HttpRequest,
         path: str = "",
-        given: Mapping[str, str] | None = None,
-        door: RequestSource = RequestSource.PRESS,
+        arguments: Mapping[str, str] | None = None,
+        source: RequestSource = RequestSource.CLICK,
         id: str = "",
     ) -> Request:
-        channel = ChannelRef(WEB_PLATFORM, "", who.place) if who.place else ChannelRef.private(who.account)
-        info = PlatformInfo(
-            name=who.name,
-            mail=who.mail,
-            locale=locale_of(arrived.headers),
-            may_start=who.starts,
-            auth=who.auth,
+        channel = (
+            ChannelRef(WEB_PLATFORM, "", claims.group_address)
+            if claims.group_address
+            else ChannelRef.private(claims.account)
         )
-        return Request(id, who.account, channel, door, path=path, given=given or {}, known=info)
+        info = PlatformInfo(
+            name=claims.name,
+            email=claims.email,
+            locale=parse_accept_language(http_request.headers),
+            can_create_group=claims.can_create_group,
+            auth=claims.auth_level,
+        )
+        return Request(
+            id, claims.account, channel, source, path=path, arguments=arguments or {}, platform_info=info
+        )
 
-    def _id(self, posted: FormSubmission) -> str:
+    def _make_request_id(self, submission: FormSubmission) -> str:
         """Return an id that is the same for a repeated submission.
 
         Submitting Yes, No and Yes again from one page gives three different ids.
         """
-        digest = sha256(repr(posted.fields).encode()).hexdigest()[:16]
-        last_digest, number = self._sent.get(posted.page.key, ("", 0))
+        digest = sha256(repr(submission.fields).encode()).hexdigest()[:16]
+        last_digest, number = self._last_submissions.get(submission.page.key, ("", 0))
         number += digest != last_digest
-        self._sent[posted.page.key] = digest, number
-        if len(self._sent) > _REMEMBERED:
-            self._sent.popitem(last=False)
-        return f"web {posted.page.key} {number} {digest}"
+        self._last_submissions[submission.page.key] = digest, number
+        if len(self._last_submissions) > _MAX_TRACKED_PAGES:
+            self._last_submissions.popitem(last=False)
+        return f"web {submission.page.key} {number} {digest}"
 
-    def _reads(self, path: str) -> bool:
-        signature = self._engine.specs.get(path)
-        return path != YES if signature is None else signature.command.read_only
+    def _is_read_only(self, path: str) -> bool:
+        signature = self._engine.signatures.get(path)
+        return path != CONTINUE_PATH if signature is None else signature.command.read_only
 
-    def _has_page(self, path: str) -> bool:
-        signature = self._engine.specs.get(path)
+    def _has_entity_page(self, path: str) -> bool:
+        signature = self._engine.signatures.get(path)
         return signature is not None and any(page.endswith("-") for page in signature.command.list_pages())
 
-    async def _introduce(self, request: Request, who: LinkClaims, arrived: HttpRequest) -> HttpResponse:
+    async def _send_confirmation_link(
+        self, request: Request, claims: LinkClaims, http_request: HttpRequest
+    ) -> HttpResponse:
         """Email an unknown visitor a link that confirms their address and continues their request."""
-        arguments = dict(request.given)
-        name, address = (arguments.pop(field.name, "").strip() for field in _WHO_ARE_YOU)
-        signature = self._engine.specs.get(request.path)
-        if signature is None or not for_strangers(signature) or not name or not who.place:
-            return self._sign_in.page(arrived, Text("Get your link"), status=403)
+        arguments = dict(request.arguments)
+        name, address = (arguments.pop(field.name, "").strip() for field in _IDENTITY_FIELDS)
+        signature = self._engine.signatures.get(request.path)
+        if signature is None or not is_open_to_visitors(signature) or not name or not claims.group_address:
+            return self._sign_in.render_page(http_request, Text("Get your link"), status=403)
 
         async def show_error(message: LazyText, field: str = "own_mail") -> HttpResponse:
-            return await self._asks_again(request, who, FieldError(field, message))
+            return await self._render_form_error(request, claims, FieldError(field, message))
 
-        if sum(map(len, arguments.values())) > _CARRIED:
+        if sum(map(len, arguments.values())) > _MAX_LINK_ARGUMENTS_LENGTH:
             return replace(
                 await show_error(Text("Your text is too long: 4,000 characters fit."), ""), status=413
             )
         link_claims = LinkClaims(
-            self._sessions.key_of(arrived), request.path, arguments, who.place, name=name[:80]
+            self._sessions.make_submission_key(http_request),
+            request.path,
+            arguments,
+            claims.group_address,
+            name=name[:80],
         )
-        page = await self._sign_in.invite(address, link_claims, arrived, again=show_error)
-        if joins(signature) or page.status != 200:
+        page = await self._sign_in.request_link(address, link_claims, http_request, show_error=show_error)
+        if is_join_command(signature) or page.status != 200:
             return page
-        return replace(page, headers=self._sessions.wrote(link_claims))
+        return replace(page, headers=self._sessions.make_author_headers(link_claims))
 
-    async def _asks_again(self, request: Request, who: LinkClaims, fault: FieldError) -> HttpResponse:
+    async def _render_form_error(
+        self, request: Request, claims: LinkClaims, error: FieldError
+    ) -> HttpResponse:
         """Show a submitted form again, with its values and an error."""
-        identity_names = {field.name for field in _WHO_ARE_YOU}
-        arguments = {name: value for name, value in request.given.items() if name not in identity_names}
-        form = await self._form(who, replace(request, given=arguments))
+        identity_names = {field.name for field in _IDENTITY_FIELDS}
+        arguments = {name: value for name, value in request.arguments.items() if name not in identity_names}
+        form = await self._load_form(claims, replace(request, arguments=arguments))
         if isinstance(form, Form):
-            form = with_errors(form.filled(request.given), (fault,))
-        return await self._screens.page(who, form, request, given=arguments)
+            form = add_form_errors(form.with_initial_values(request.arguments), (error,))
+        return await self._responses.render_page(claims, form, request, arguments=arguments)
 
-    def _too_long(self, arrived: HttpRequest, title: Text) -> HttpResponse:
-        locale = negotiate_locale(arrived.headers)
-        main = Renderer(reader=locale).page((Heading(title), Paragraph(Text("Go back, and shorten it."))))
-        return self._frame.private(main, locale, title, status=413)
+    def _render_too_long(self, http_request: HttpRequest, title: Text) -> HttpResponse:
+        locale = negotiate_locale(http_request.headers)
+        main = HtmlRenderer(locale=locale).render_page(
+            (Heading(title), Paragraph(Text("Go back, and shorten it.")))
+        )
+        return self._layout.make_private_response(main, locale, title, status=413)
 
-    async def _answer(self, request: Request, who: LinkClaims) -> Response:
+    async def _call_engine(self, request: Request, claims: LinkClaims) -> Response:
         """Pass a request to the engine. An invalid or incomplete form is returned with its errors."""
-        is_read_only = self._reads(request.path)
+        is_read_only = self._is_read_only(request.path)
         if is_read_only:
-            request = replace(request, known=replace(request.known, mail=await self._sign_in.address_of(who)))
-            if request.source is RequestSource.PRESS and self._has_page(request.path):
-                request = replace(request, source=RequestSource.PAGE, channel=ChannelRef.private(who.account))
+            request = replace(
+                request,
+                platform_info=replace(
+                    request.platform_info, email=await self._sign_in.get_email_address(claims)
+                ),
+            )
+            if request.source is RequestSource.CLICK and self._has_entity_page(request.path):
+                request = replace(
+                    request, source=RequestSource.PAGE, channel=ChannelRef.private(claims.account)
+                )
         opens_form = request.source is RequestSource.SHORTCUT and not is_read_only
-        response = await (self._engine.form(request) if opens_form else self._engine.handle(request))
-        if isinstance(response, Reply) and response.faults:
-            return await self._mended(response, request)
+        response = await (self._engine.open_form(request) if opens_form else self._engine.handle(request))
+        if isinstance(response, Reply) and response.field_errors:
+            return await self._reopen_form(response, request)
         if (
             isinstance(response, Form)
             and request.source is RequestSource.FORM
             and response.path == request.path
         ):
-            return response.map_fields(_needed)
+            return response.map_fields(_flag_if_missing)
         return response
 
-    async def _mended(self, refused: Reply, request: Request) -> Response:
+    async def _reopen_form(self, reply: Reply, request: Request) -> Response:
         """Turn a reply with field errors into the form, with its values and errors."""
-        edit = next((button for button in list_buttons(refused.blocks) if button.path == EDIT), None)
+        edit = next((button for button in list_buttons(reply.blocks) if button.path == EDIT_PATH), None)
         if edit is None:
-            return refused
+            return reply
         edit_request = replace(
             request,
             id=generate_key(),
-            source=RequestSource.PRESS,
-            path=EDIT,
-            given=dict(edit.values),
+            source=RequestSource.CLICK,
+            path=EDIT_PATH,
+            arguments=dict(edit.values),
             draft="",
         )
         form = await self._engine.handle(edit_request)
         if not isinstance(form, Form):
-            return refused
-        return with_errors(form, refused.faults)
+            return reply
+        return add_form_errors(form, reply.field_errors)
 
 
 def _with_auth(request: Request, auth: AuthLevel) -> Request:
-    return replace(request, known=replace(request.known, auth=auth))
+    return replace(request, platform_info=replace(request.platform_info, auth=auth))
 
 
-def _written(arrived: HttpRequest) -> Html:
+def _render_submitted_text(http_request: HttpRequest) -> Html:
     """Render the text of a rejected submission, so that the user can copy it."""
     try:
-        return what_was_written(fields_of(arrived), Renderer(reader=negotiate_locale(arrived.headers)))
+        return render_entered_text(
+            parse_form_fields(http_request), HtmlRenderer(locale=negotiate_locale(http_request.headers))
+        )
     except BadSignatureError:
         return EMPTY_HTML
 
 
-def _carried(link: LinkClaims, arrived: HttpRequest) -> Html:
+def _render_link_text(link: LinkClaims, http_request: HttpRequest) -> Html:
     """Render the text that an unknown visitor's link carries, so that they can copy it."""
-    fields = as_sent(link.given) if link.name else ()
-    return what_was_written(fields, Renderer(reader=negotiate_locale(arrived.headers)))
+    fields = make_submitted_fields(link.arguments) if link.name else ()
+    return render_entered_text(fields, HtmlRenderer(locale=negotiate_locale(http_request.headers)))
 
 
-def _lost(answer: Response, posted: FormSubmission) -> Html:
+def _render_rejected_text(response: Response, submission: FormSubmission) -> Html:
     """Render the submitted text if the command failed and its form is not shown again."""
-    if isinstance(answer, Form) or answer.why in (None, ErrorCode.INCOMPLETE):
+    if isinstance(response, Form) or response.error_code in (None, ErrorCode.INCOMPLETE):
         return EMPTY_HTML
-    return what_was_written(posted.fields, Renderer(reader=answer.reader))
+    return render_entered_text(submission.fields, HtmlRenderer(locale=response.locale))
 
 
-def _asks_who(form: Form, spec: CommandSignature) -> Form:
-    identity_fields = _WHO_ARE_YOU if joins(spec) else [replace(field, hint=None) for field in _WHO_ARE_YOU]
+def _add_identity_fields(form: Form, signature: CommandSignature) -> Form:
+    identity_fields = (
+        _IDENTITY_FIELDS
+        if is_join_command(signature)
+        else [replace(field, hint=None) for field in _IDENTITY_FIELDS]
+    )
     return replace(form, fields=(*identity_fields, *form.fields))
 
 
-def _opens(session: LinkClaims, marks: str) -> LinkClaims:
+def _add_link_ids(session: LinkClaims, link_ids: str) -> LinkClaims:
     """Add opened links to a session, keeping only as many as fit in a cookie."""
-    all_ids = dict.fromkeys((*session.opened.split(), *marks.split()))
-    return replace(session, opened=" ".join([*all_ids][-_OPENED:]))
+    all_ids = dict.fromkeys((*session.link_ids.split(), *link_ids.split()))
+    return replace(session, link_ids=" ".join([*all_ids][-_MAX_SESSION_LINKS:]))
 
 
-def _needed(field: FormField) -> FormField:
+def _flag_if_missing(field: FormField) -> FormField:
     """Add an error to a required field that was left empty."""
-    is_missing = field.required and not field.value and field.fault is None
-    return replace(field, fault=Text("Please fill this in.")) if is_missing else field
+    is_missing = field.required and not field.value and field.error is None
+    return replace(field, error=Text("Please fill this in.")) if is_missing else field

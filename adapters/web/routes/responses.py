@@ -11,18 +11,18 @@ from markupsafe import Markup
 
 from adapters.common.html.renderer import (
     EMPTY_HTML,
-    OPENS,
+    INLINE_FORM_ID,
     Html,
-    Renderer,
-    first_line,
-    hidden_inputs,
-    without_links,
+    HtmlRenderer,
+    get_title,
+    render_hidden_inputs,
+    strip_links,
 )
 from adapters.common.links.signing import LinkClaims, LinkPurpose, LinkSigner
-from adapters.web.routes.public import Guest
-from adapters.web.views.command_labels import TypedLines
-from adapters.web.views.forms import render_form
-from adapters.web.views.group_header import new_page, own_head
+from adapters.web.routes.public import PageViewer
+from adapters.web.views.command_labels import CommandLabelResolver
+from adapters.web.views.forms import render_html_form
+from adapters.web.views.group_header import make_user_navigation, render_new_menu
 from adapters.web.views.layout import Navigation, PageLayout
 from adapters.web.views.link_buttons import LinkButtons
 from bot.addresses import ChannelRef
@@ -33,8 +33,8 @@ from bot.errors import ErrorCode
 from bot.framework.context import CommandContext
 from bot.framework.params import EntityParam
 from bot.framework.payloads import KEY_MARK, encode_payload
-from bot.framework.permissions import to_begin
-from bot.framework.signature import GROUP
+from bot.framework.permissions import list_new_menu_items
+from bot.framework.signature import GROUP_PARAM
 from bot.frozen import frozen
 from bot.i18n import Bold, LazyText, Plural, Text
 from bot.models.interactions import (
@@ -48,118 +48,133 @@ from bot.models.interactions import (
     UserLocale,
     list_field_params,
 )
-from bot.parse.values import uses_keys
+from bot.parse.values import uses_entity_keys
 from bot.ports import T
 
-GO: Final = "go"
+NAVIGATE_FIELD: Final = "go"
 """The name of the button that signs in a user who arrived by link, and then opens another page."""
-_STATUS: Final = {
+_HTTP_STATUS: Final = {
     None: 200,
     ErrorCode.INCOMPLETE: 200,
     ErrorCode.NOT_ALLOWED: 403,
     ErrorCode.NOT_FOUND: 404,
-    ErrorCode.FAULT: 500,
+    ErrorCode.INTERNAL_ERROR: 500,
     ErrorCode.BUSY: 503,
 }
 """All other command errors get status 409."""
-_IN_SIGHT: Final = 12
+_MAX_RADIO_CHOICES: Final = 12
 """Fields with more choices remain drop-down menus."""
-_OPENS: Final = Markup('<form id="{opens}" method="post" action="/do">{hidden}</form>\n')
-_ABOVE: Final = Markup("""<div class="who" role="region" aria-label="{you}"><p>{who}</p>
+_INLINE_FORM: Final = Markup('<form id="{opens}" method="post" action="/do">{hidden}</form>\n')
+_IDENTITY_BANNER: Final = Markup("""<div class="who" role="region" aria-label="{you}"><p>{who}</p>
 <details><summary>{not_you}</summary>{close}</details></div>
 """)
-_PRESSED: Final = Markup(
+_SUBJECT_BUTTON: Final = Markup(
     '<p><button class="link" form="{opens}" name="press" value="{token}">{title}</button></p>\n'
 )
-_LINKED: Final = Markup('<p><a href="/{address}/{id}">{title}</a></p>\n')
-_MORE: Final = Markup('\n<h2>{more}</h2>\n<p><a href="/inbox">{open}</a></p>')
-_OWN_LINK: Final = re.compile(
+_SUBJECT_LINK: Final = Markup('<p><a href="/{address}/{id}">{title}</a></p>\n')
+_INBOX_REMINDER: Final = Markup('\n<h2>{more}</h2>\n<p><a href="/inbox">{open}</a></p>')
+_SESSION_LINK: Final = re.compile(
     rb'<a(?: class="([a-z]+)")? href="(/(?!in"|in/|convenor|help)[^"]+)"[^>]*>(.*?)</a>'
 )
 """Matches a link to a page that may need a session. User input cannot match, because it is escaped."""
 
 
 @frozen
-class Screens(Generic[T]):
+class ResponseRenderer(Generic[T]):
     """A renderer of engine responses as pages for one user."""
 
     engine: Engine[T]
     links: LinkSigner
-    frame: PageLayout
+    layout: PageLayout
 
-    async def call(self, request: Request) -> CommandContext[T]:
+    async def load_context(self, request: Request) -> CommandContext[T]:
         """Load the command context of a request, which identifies its user and group."""
-        return await self.engine.store.read(lambda tx: self.engine.make_context(tx, request, request.given))
+        return await self.engine.store.read(
+            lambda tx: self.engine.make_context(tx, request, request.arguments)
+        )
 
-    async def guest(self, who: LinkClaims, request: Request) -> Guest:
+    async def load_viewer(self, claims: LinkClaims, request: Request) -> PageViewer:
         """Build the viewer for a page about the request's group, with a new form token."""
 
         def load(tx: T) -> tuple[CommandContext[T], Navigation]:
-            ctx = self.engine.make_context(tx, request, request.given)
-            return ctx, own_head(self.engine.specs, ctx)
+            ctx = self.engine.make_context(tx, request, request.arguments)
+            return ctx, make_user_navigation(self.engine.signatures, ctx)
 
         ctx, navigation = await self.engine.store.read(load)
-        token_input = hidden_inputs(once=self.links.page(who))
-        name = ctx.person.name or who.name
-        calendar_token = self.links.sign(LinkPurpose.CALENDAR, LinkClaims(who.user, place=who.place))
-        banner = _OPENS.format(opens=OPENS, hidden=token_input)
-        if who.by_link and name:  # The link may have been forwarded.
-            render = _say(ctx.locale)
-            banner += _ABOVE.format(
+        token_input = render_hidden_inputs(once=self.links.make_form_token(claims))
+        name = ctx.person_id.name or claims.name
+        calendar_token = self.links.sign(
+            LinkPurpose.CALENDAR, LinkClaims(claims.user, group_address=claims.group_address)
+        )
+        banner = _INLINE_FORM.format(opens=INLINE_FORM_ID, hidden=token_input)
+        if claims.is_from_link and name:  # The link may have been forwarded.
+            render = _make_text_renderer(ctx.locale)
+            banner += _IDENTITY_BANNER.format(
                 you=render(Text("You")),
                 who=render(Text("You are here as {name}.", name=Bold(name))),
                 not_you=render(Text("Not you?")),
                 close=render(Text("Close this page, and delete the e-mail if it came to you by mistake.")),
             )
-        if not who.user or who.name:
-            navigation = replace(navigation, me=("/in", Text("Sign in")))
-        return Guest(
-            who.account,
+        if not claims.user or claims.name:
+            navigation = replace(navigation, account_link=("/in", Text("Sign in")))
+        return PageViewer(
+            claims.account,
             token_input,
             banner,
             calendar_token,
             navigation,
             is_member=ctx.membership_or_none is not None,
-            auth=who.auth,
+            auth_level=claims.auth_level,
         )
 
-    async def new(self, who: LinkClaims, request: Request, here: str) -> HttpResponse | None:
+    async def render_new_page(
+        self, claims: LinkClaims, request: Request, current_path: str
+    ) -> HttpResponse | None:
         """Render the group's "New" page, or return None if the user cannot create anything there."""
 
         def load(tx: T) -> tuple[UserLocale, LazyText, Markup] | None:
-            ctx = self.engine.make_context(tx, request, request.given)
-            return (ctx.locale, *new_page(ctx)) if ctx.membership_or_none and to_begin(ctx) else None
+            ctx = self.engine.make_context(tx, request, request.arguments)
+            return (
+                (ctx.locale, *render_new_menu(ctx))
+                if ctx.membership_or_none and list_new_menu_items(ctx)
+                else None
+            )
 
         if (page := await self.engine.store.read(load)) is None:
             return None
-        (locale, title, main), viewer = page, await self.guest(who, request)
-        return self.frame.private(main, locale, title, place=replace(viewer.place or Navigation(), here=here))
+        (locale, title, main), viewer = page, await self.load_viewer(claims, request)
+        return self.layout.make_private_response(
+            main,
+            locale,
+            title,
+            navigation=replace(viewer.navigation or Navigation(), current_path=current_path),
+        )
 
-    def form(
-        self, form: Form, guest: Guest, given: Mapping[str, str] | None, *, has_title: bool = True
+    def render_form(
+        self, form: Form, viewer: PageViewer, arguments: Mapping[str, str] | None, *, has_title: bool = True
     ) -> Html:
         """Render a form for a viewer. Arguments that have no field become hidden inputs."""
-        form = form.map_fields(_opened)
+        form = form.map_fields(_expand_short_menu)
         names = {name for field in form.fields for name in list_field_params(field.name)}
-        hidden_values = {f"f-{name}": value for name, value in (given or {}).items() if name not in names}
-        hidden = Html(guest.hidden + hidden_inputs(**hidden_values))
-        resolve_command = TypedLines(self.engine, form.path).read
-        renderer = Renderer(reader=form.reader, hidden=hidden, typed=resolve_command)
-        return render_form(form, renderer, level=int(has_title))
+        hidden_values = {f"f-{name}": value for name, value in (arguments or {}).items() if name not in names}
+        hidden = Html(viewer.hidden_inputs + render_hidden_inputs(**hidden_values))
+        resolve_command = CommandLabelResolver(self.engine, form.path).resolve
+        renderer = HtmlRenderer(locale=form.locale, hidden_inputs=hidden, resolve_command=resolve_command)
+        return render_html_form(form, renderer, level=int(has_title))
 
-    async def page(
+    async def render_page(
         self,
-        who: LinkClaims,
-        answer: Response,
+        claims: LinkClaims,
+        response: Response,
         request: Request,
         *,
-        given: Mapping[str, str] | None = None,
-        about: Html | Markup = EMPTY_HTML,
-        beside: Html | Markup = EMPTY_HTML,
-        below: Html | Markup = EMPTY_HTML,
+        arguments: Mapping[str, str] | None = None,
+        subject_link: Html | Markup = EMPTY_HTML,
+        sidebar: Html | Markup = EMPTY_HTML,
+        footer: Html | Markup = EMPTY_HTML,
         headers: Mapping[str, str] | None = None,
-        invited: Reply | None = None,
-        is_limited: bool = False,
+        invitation: Reply | None = None,
+        is_restricted: bool = False,
     ) -> HttpResponse:
         """Render a reply or form as a whole page, with the HTTP status that matches its outcome.
 
@@ -175,52 +190,60 @@ class Screens(Generic[T]):
             invitation: A reply that says who invited the user. It replaces `subject_link`.
             is_restricted: Whether the link is restricted to its scope, which hides the group's navigation.
         """
-        viewer, link_buttons = await self.guest(who, request), LinkButtons(self.engine)
-        address = answer.address if isinstance(answer, Reply) and not is_limited else ""
-        renderer = Renderer(
-            reader=answer.reader,
-            at=f"/{address}" if address else "",
-            hidden=viewer.hidden,
-            here=answer.entry.id if isinstance(answer, Reply) and answer.entry and address else "",
-            typed=TypedLines(self.engine).read,
-            opens=link_buttons.opens,
-            leads=_nowhere if who.by_link and (is_limited or not viewer.is_member) else link_buttons.address,
+        viewer, link_buttons = await self.load_viewer(claims, request), LinkButtons(self.engine)
+        address = response.group_slug if isinstance(response, Reply) and not is_restricted else ""
+        renderer = HtmlRenderer(
+            locale=response.locale,
+            group_path=f"/{address}" if address else "",
+            hidden_inputs=viewer.hidden_inputs,
+            current_id=response.list_item.short_id
+            if isinstance(response, Reply) and response.list_item and address
+            else "",
+            resolve_command=CommandLabelResolver(self.engine).resolve,
+            is_navigation=link_buttons.is_navigation,
+            button_url=_get_no_url
+            if claims.is_from_link and (is_restricted or not viewer.is_member)
+            else link_buttons.get_command_url,
         )
-        if isinstance(answer, Form):
-            main, title = self.form(answer, viewer, given), answer.question or answer.title
-            status = 409 if answer.faults else 200
+        if isinstance(response, Form):
+            main, title = self.render_form(response, viewer, arguments), response.subtitle or response.title
+            status = 409 if response.field_errors else 200
         else:
-            main, title = renderer.page(answer.blocks, beside), first_line(answer.blocks)
-            status = _STATUS.get(answer.why, 409)
-        if invited is not None:
+            main, title = renderer.render_page(response.blocks, sidebar), get_title(response.blocks)
+            status = _HTTP_STATUS.get(response.error_code, 409)
+        if invitation is not None:
             # Style the invitation's buttons as links, so that the first visible button is a poll option.
-            about = replace(renderer, opens=lambda button: True).cards(invited.blocks)
-            viewer = replace(viewer, above=_OPENS.format(opens=OPENS, hidden=viewer.hidden))
-        page = self.frame.private(
-            Html(f"{about}{main}{below}"),
-            answer.reader,
+            subject_link = replace(renderer, is_navigation=lambda button: True).render_blocks(
+                invitation.blocks
+            )
+            viewer = replace(
+                viewer, banner=_INLINE_FORM.format(opens=INLINE_FORM_ID, hidden=viewer.hidden_inputs)
+            )
+        page = self.layout.make_private_response(
+            Html(f"{subject_link}{main}{footer}"),
+            response.locale,
             title,
             status=status,
-            above=viewer.above,
+            banner=viewer.banner,
             headers=headers,
-            place=None if is_limited else viewer.place,
+            navigation=None if is_restricted else viewer.navigation,
         )
-        if who.by_link and viewer.is_member and not is_limited:
-            return replace(page, body=_OWN_LINK.sub(_as_button, page.body))
+        if claims.is_from_link and viewer.is_member and not is_restricted:
+            return replace(page, body=_SESSION_LINK.sub(_convert_link_to_button, page.body))
         return page
 
-    async def about(self, who: LinkClaims, request: Request, reply: Reply) -> Markup | Html:
+    async def render_subject_link(self, claims: LinkClaims, request: Request, reply: Reply) -> Markup | Html:
         """Render a link to the entity that a request created or acted on, or empty HTML if there is none."""
-        group = (await self.call(request)).group_or_none
+        group = (await self.load_context(request)).group_or_none
 
         def render_title(title: LazyText) -> Html:
-            return without_links(_say(reply.reader)(title))
+            return strip_links(_make_text_renderer(reply.locale)(title))
 
-        if reply.entry is not None and group is not None and group.address:
-            return _LINKED.format(
-                address=group.address, id=reply.entry.id, title=render_title(reply.entry.title)
+        if reply.list_item is not None and group is not None and group.slug:
+            return _SUBJECT_LINK.format(
+                address=group.slug, id=reply.list_item.short_id, title=render_title(reply.list_item.title)
             )
-        show_request = self._showing(who, request)
+        show_request = self._find_show_request(claims, request)
         show_reply = show_request and await self.engine.handle(show_request)
         if (
             not show_request
@@ -231,78 +254,82 @@ class Screens(Generic[T]):
             return EMPTY_HTML
         if not isinstance(heading := show_reply.blocks[0], Heading):
             return EMPTY_HTML
-        if uses_keys(show_request):
-            return _PRESSED.format(
-                opens=OPENS,
-                token=encode_payload(show_request.path, tuple(show_request.given.items())),
+        if uses_entity_keys(show_request):
+            return _SUBJECT_BUTTON.format(
+                opens=INLINE_FORM_ID,
+                token=encode_payload(show_request.path, tuple(show_request.arguments.items())),
                 title=render_title(heading.text),
             )
-        if show_reply.entry is None:
+        if show_reply.list_item is None:
             return EMPTY_HTML
-        return _LINKED.format(
-            address=show_reply.address, id=show_reply.entry.id, title=render_title(heading.text)
+        return _SUBJECT_LINK.format(
+            address=show_reply.group_slug, id=show_reply.list_item.short_id, title=render_title(heading.text)
         )
 
-    def _showing(self, who: LinkClaims, request: Request) -> Request | None:
+    def _find_show_request(self, claims: LinkClaims, request: Request) -> Request | None:
         """Return a request for the page of the first entity that a request refers to, or None."""
-        signature = self.engine.specs.get(request.path)
+        signature = self.engine.signatures.get(request.path)
         for param in signature.params if signature else ():
-            show_path = f"{param.kind.kind} show" if isinstance(param.kind, EntityParam) else ""
-            value = request.given.get(param.name, "")
-            if show_path not in self.engine.specs or not value or param.name == GROUP:
+            show_path = f"{param.type.kind} show" if isinstance(param.type, EntityParam) else ""
+            value = request.arguments.get(param.name, "")
+            if show_path not in self.engine.signatures or not value or param.name == GROUP_PARAM:
                 continue
-            arguments = {self.engine.specs[show_path].params[0].name: value}
-            if not uses_keys(request) and not value.startswith(KEY_MARK):
+            arguments = {self.engine.signatures[show_path].params[0].name: value}
+            if not uses_entity_keys(request) and not value.startswith(KEY_MARK):
                 page_request = replace(
-                    request, source=RequestSource.PAGE, path=show_path, given=arguments, draft=""
+                    request, source=RequestSource.PAGE, path=show_path, arguments=arguments, draft=""
                 )
                 return None if request.channel.is_private else page_request
-            arguments = {GROUP: request.given.get(GROUP, ""), **arguments}
+            arguments = {GROUP_PARAM: request.arguments.get(GROUP_PARAM, ""), **arguments}
             keys = {name: argument.removeprefix(KEY_MARK) for name, argument in arguments.items()}
-            channel = ChannelRef.private(who.account)
+            channel = ChannelRef.private(claims.account)
             return replace(
-                request, channel=channel, source=RequestSource.PAGE, path=show_path, given=keys, draft=""
+                request, channel=channel, source=RequestSource.PAGE, path=show_path, arguments=keys, draft=""
             )
         return None
 
-    async def more(self, who: LinkClaims, request: Request, reply: Reply) -> Markup:
+    async def render_inbox_reminder(self, claims: LinkClaims, request: Request, reply: Reply) -> Markup:
         """Render the number of the user's pending items, with a link to the inbox."""
-        private_request = replace(request, channel=ChannelRef.private(who.account))
+        private_request = replace(request, channel=ChannelRef.private(claims.account))
         pending_count = await self.engine.store.read(
-            lambda tx: len(self.engine.registry.waiting(self.engine.make_context(tx, private_request, {})))
+            lambda tx: len(
+                self.engine.registry.list_inbox_items(self.engine.make_context(tx, private_request, {}))
+            )
         )
-        render = _say(reply.reader)
+        render = _make_text_renderer(reply.locale)
         if pending_count:
             heading: LazyText = Plural(
                 "{n} more thing waits for you", "{n} more things wait for you", n=pending_count
             )
         else:
             heading = Text("You can close this page.")
-        return _MORE.format(more=render(heading), open=render(Text("Open my inbox")))
+        return _INBOX_REMINDER.format(more=render(heading), open=render(Text("Open my inbox")))
 
 
-def _nowhere(button: Button) -> str:
+def _get_no_url(button: Button) -> str:
     """Return no URL, because a user who arrived by link has no session and must submit every button."""
     return ""
 
 
-def _as_button(link: re.Match[bytes]) -> bytes:
+def _convert_link_to_button(match: re.Match[bytes]) -> bytes:
     """Turn a link into a submit button, because only a POST request starts a session."""
-    style = b"go" if link[1] == b"go" else b"link " + (link[1] or b"")
+    style = b"go" if match[1] == b"go" else b"link " + (match[1] or b"")
     return b'<button class="%s" form="%s" name="%s" value="%s">%s</button>' % (
         style.strip(),
-        OPENS.encode(),
-        GO.encode(),
-        link[2],
-        link[3],
+        INLINE_FORM_ID.encode(),
+        NAVIGATE_FIELD.encode(),
+        match[2],
+        match[3],
     )
 
 
-def _opened(field: FormField) -> FormField:
+def _expand_short_menu(field: FormField) -> FormField:
     """Show a short, required menu as radio buttons, because a page has room for them."""
-    is_short = field.input is FieldType.MENU and field.required and len(field.choices) <= _IN_SIGHT
-    return replace(field, input=FieldType.RADIO) if is_short else field
+    is_short = (
+        field.field_type is FieldType.SELECT and field.required and len(field.choices) <= _MAX_RADIO_CHOICES
+    )
+    return replace(field, field_type=FieldType.RADIO) if is_short else field
 
 
-def _say(reader: UserLocale) -> Callable[[LazyText], Html]:
-    return lambda text: Html(Renderer(reader=reader).say(text))
+def _make_text_renderer(locale: UserLocale) -> Callable[[LazyText], Html]:
+    return lambda text: Html(HtmlRenderer(locale=locale).render_text(text))

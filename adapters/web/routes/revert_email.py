@@ -9,7 +9,7 @@ from typing import Final, Generic
 
 from markupsafe import Markup
 
-from adapters.common.html.renderer import EMPTY_HTML, Html, Renderer, first_line
+from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer, get_title
 from adapters.common.links.signing import (
     REVERT_PATH,
     BadSignatureError,
@@ -17,14 +17,14 @@ from adapters.common.links.signing import (
     LinkPurpose,
     LinkSigner,
 )
-from adapters.web.routes.sign_in import locale_of, negotiate_locale
+from adapters.web.routes.sign_in import negotiate_locale, parse_accept_language
 from adapters.web.views.layout import PageLayout
 from bot.addresses import WEB_PLATFORM, ChannelRef
 from bot.blocks import Block, Heading, Paragraph
 from bot.engine.dispatcher import Engine
 from bot.engine.platform import HttpRequest, HttpResponse
 from bot.errors import ErrorCode
-from bot.framework.buttons import REVERT_EMAIL
+from bot.framework.buttons import REVERT_EMAIL_PATH
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource, SystemActor
@@ -33,22 +33,22 @@ from bot.ports import T
 _FORM: Final = Markup(
     '\n<form method="post" action="{action}"><p><button class="go">{label}</button></p></form>'
 )
-_STATUS: Final = {None: 200, ErrorCode.BUSY: 503, ErrorCode.FAULT: 500}
+_HTTP_STATUS: Final = {None: 200, ErrorCode.BUSY: 503, ErrorCode.INTERNAL_ERROR: 500}
 
 
 @frozen
-class RevertPage(Generic[T]):
+class RevertEmailPage(Generic[T]):
     """The handlers for `/in/revert/…`."""
 
     engine: Engine[T]
     links: LinkSigner
-    frame: PageLayout
+    layout: PageLayout
 
-    async def show(self, request: HttpRequest) -> HttpResponse:
+    async def show_confirmation(self, request: HttpRequest) -> HttpResponse:
         """Ask for confirmation instead of reversing the change, because email scanners open every link."""
         if self._find_change_key(request) is None:
             return self._render_invalid(request)
-        label = Renderer(reader=negotiate_locale(request.headers)).say(Text("Reverse the change"))
+        label = HtmlRenderer(locale=negotiate_locale(request.headers)).render_text(Text("Reverse the change"))
         blocks = (
             Heading(Text("Restore your previous email address?")),
             Paragraph(
@@ -59,26 +59,26 @@ class RevertPage(Generic[T]):
         )
         return self._render(request, blocks, 200, _FORM.format(action=request.path, label=Html(label)))
 
-    async def submit(self, request: HttpRequest) -> HttpResponse:
+    async def handle_submission(self, request: HttpRequest) -> HttpResponse:
         """Reverse the change. A second submission repeats the first reply."""
         if (key := self._find_change_key(request)) is None:
             return self._render_invalid(request)
         command = Request(
             f"revert {key}",
-            SystemActor.PLACE,
+            SystemActor.PLATFORM,
             ChannelRef(WEB_PLATFORM, "", ""),
-            RequestSource.PLACE,
-            path=REVERT_EMAIL,
-            given={"change": key},
-            known=PlatformInfo(locale=locale_of(request.headers)),
+            RequestSource.PLATFORM_EVENT,
+            path=REVERT_EMAIL_PATH,
+            arguments={"change": key},
+            platform_info=PlatformInfo(locale=parse_accept_language(request.headers)),
         )
         reply = await self.engine.handle(command)
         assert isinstance(reply, Reply), "the only parameter is given"
-        return self._render(request, reply.blocks, _STATUS.get(reply.why, 403))
+        return self._render(request, reply.blocks, _HTTP_STATUS.get(reply.error_code, 403))
 
     def _find_change_key(self, request: HttpRequest) -> str | None:
         try:
-            return self.links.read(LinkPurpose.REVERT, request.path.removeprefix(REVERT_PATH))[0].key
+            return self.links.verify(LinkPurpose.REVERT, request.path.removeprefix(REVERT_PATH))[0].key
         except (BadSignatureError, LinkExpiredError):
             return None
 
@@ -92,5 +92,5 @@ class RevertPage(Generic[T]):
         self, request: HttpRequest, blocks: tuple[Block, ...], status: int, form: str = EMPTY_HTML
     ) -> HttpResponse:
         locale = negotiate_locale(request.headers)
-        main = Html(f"{Renderer(reader=locale).page(blocks)}{form}")
-        return self.frame.private(main, locale, first_line(blocks), status=status)
+        main = Html(f"{HtmlRenderer(locale=locale).render_page(blocks)}{form}")
+        return self.layout.make_private_response(main, locale, get_title(blocks), status=status)

@@ -35,7 +35,7 @@ _SECTIONS: tuple[tuple[LazyText, ...], ...] = (
 )
 
 
-def about() -> Iterator[Block]:
+def render_about_page() -> Iterator[Block]:
     """Yield the headings and paragraphs of the page about Convenor."""
     for title, *texts in _SECTIONS:
         yield Heading(title)

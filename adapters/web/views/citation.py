@@ -5,11 +5,11 @@ from __future__ import annotations
 from html import escape
 
 from adapters.common.html.renderer import Html
-from adapters.web.views.layout import section
+from adapters.web.views.layout import render_link_section
 from bot.blocks import ListItem, Table
 from bot.dates.timezones import get_timezone
 from bot.i18n import LazyText, Text
-from bot.i18n.catalog import day_and_year
+from bot.i18n.catalog import format_long_date
 from bot.models.interactions import Reply
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import end_sentence
@@ -17,58 +17,64 @@ from bot.rendering.phrases import end_sentence
 _PLAIN = PlainMarkup()
 
 
-def _plain(words: LazyText, reply: Reply) -> str:
-    return " ".join(format_text(words, reply.reader, _PLAIN).split())
+def _format_line(text: LazyText, reply: Reply) -> str:
+    return " ".join(format_text(text, reply.locale, _PLAIN).split())
 
 
-def _day(reply: Reply, entry: ListItem) -> tuple[str, str]:
+def _format_date(reply: Reply, item: ListItem) -> tuple[str, str]:
     """Format the item's date in words and as 2026/12/10.
 
     The group's time zone is used, so that all readers cite the same day.
     """
-    day = (entry.on or entry.at).astimezone(get_timezone(reply.zone))
-    return day_and_year(day, reply.reader.language), f"{day:%Y/%m/%d}"
+    day = (item.display_date or item.created_at).astimezone(get_timezone(reply.group_timezone))
+    return format_long_date(day, reply.locale.language), f"{day:%Y/%m/%d}"
 
 
-def beside(reply: Reply, url: str, here: str) -> tuple[Html, Html]:
+def render_citation_sidebar(reply: Reply, site_url: str, short_id: str) -> tuple[Html, Html]:
     """Render the sidebar's citation, and separately its links to the audit log and to downloads."""
-    language, group_path = reply.reader.language, f"/{reply.address}"
-    citation = f"{escape(reply.group)}, {here}."
-    if (item := reply.entry) is not None:
-        day, numeric_date = _day(reply, item)
-        name = Text("{kind} {id}", kind=item.kind, id=item.id) if item.kind else item.id
-        title = escape(end_sentence(_plain(item.title, reply)))
-        dated = escape(_plain(Text("{thing} of {day}.", thing=name, day=day), reply))
-        citation = f"{escape(reply.group)} ({numeric_date[:4]}). <cite>{title}</cite> {dated}"
-    files = [(f"{group_path}/{here}.html", Text("Keep this page as a file"))]
+    language, group_path = reply.locale.language, f"/{reply.group_slug}"
+    citation = f"{escape(reply.group_name)}, {short_id}."
+    if (item := reply.list_item) is not None:
+        day, numeric_date = _format_date(reply, item)
+        name = (
+            Text("{kind} {id}", kind=item.type_label, id=item.short_id) if item.type_label else item.short_id
+        )
+        title = escape(end_sentence(_format_line(item.title, reply)))
+        dated = escape(_format_line(Text("{thing} of {day}.", thing=name, day=day), reply))
+        citation = f"{escape(reply.group_name)} ({numeric_date[:4]}). <cite>{title}</cite> {dated}"
+    files = [(f"{group_path}/{short_id}.html", Text("Keep this page as a file"))]
     if any(isinstance(block, Table) for block in reply.blocks):
-        files.append((f"{group_path}/{here}.csv", Text("The table as CSV")))
-    audit_section = section(
+        files.append((f"{group_path}/{short_id}.csv", Text("The table as CSV")))
+    audit_section = render_link_section(
         Text("Check it"), language, (f"{group_path}/record", Text("Has anybody changed the record?"))
     )
     return (
         Html(
-            f"{section(Text('Cite it'), language)}"
-            f"<p>{citation} {url}/<wbr>{group_path[1:]}/<bdi>{here}</bdi></p>\n"
+            f"{render_link_section(Text('Cite it'), language)}"
+            f"<p>{citation} {site_url}/<wbr>{group_path[1:]}/<bdi>{short_id}</bdi></p>\n"
         ),
         Html(
-            f'{audit_section}<p class="paper">{url}/<wbr>{group_path[1:]}/record</p>\n'
-            f'<div class="screen">{section(Text("Take it with you"), language, *files)}</div>'
+            f'{audit_section}<p class="paper">{site_url}/<wbr>{group_path[1:]}/record</p>\n'
+            f'<div class="screen">{render_link_section(Text("Take it with you"), language, *files)}</div>'
         ),
     )
 
 
-def metadata(reply: Reply, title: str, address: str) -> Html:
+def render_meta_tags(reply: Reply, title: str, url: str) -> Html:
     """Render `<meta>` tags for link previews (Open Graph) and reference managers (Highwire Press)."""
-    tags = [("property", "og:title", title), ("property", "og:site_name", reply.group)]
-    if (item := reply.entry) is not None:
-        day, numeric_date = _day(reply, item)
+    tags = [("property", "og:title", title), ("property", "og:site_name", reply.group_name)]
+    if (item := reply.list_item) is not None:
+        day, numeric_date = _format_date(reply, item)
         tags += [
-            ("property", "og:description", _plain(Text("{day}. {text}", day=day, text=item.text), reply)),
-            ("name", "citation_title", _plain(item.title, reply)),
-            ("name", "citation_author", reply.group),
+            (
+                "property",
+                "og:description",
+                _format_line(Text("{day}. {text}", day=day, text=item.text), reply),
+            ),
+            ("name", "citation_title", _format_line(item.title, reply)),
+            ("name", "citation_author", reply.group_name),
             ("name", "citation_publication_date", numeric_date),
-            ("name", "citation_public_url", address),
+            ("name", "citation_public_url", url),
         ]
     return Html(
         "".join(f'<meta {attribute}="{name}" content="{escape(value)}">\n' for attribute, name, value in tags)

@@ -12,7 +12,7 @@ from typing import Final
 
 from markupsafe import Markup
 
-from adapters.common.html.renderer import EMPTY_HTML, Html, Renderer
+from adapters.common.html.renderer import EMPTY_HTML, Html, HtmlRenderer
 from bot.engine.platform import HttpResponse
 from bot.frozen import frozen
 from bot.i18n import LazyText, Text
@@ -21,11 +21,11 @@ from bot.models.interactions import UserLocale
 from bot.rendering import phrases
 from bot.rendering.formatter import PlainMarkup, format_text
 
-STATIC = Path(__file__).parents[1] / "static"
-SHEET, ICON = (STATIC / "convenor.css").read_bytes(), (STATIC / "icon.svg").read_bytes()
-STYLE = f"/convenor.css?v={sha256(SHEET).hexdigest()[:12]}"
-HTML: Final = "text/html; charset=utf-8"
-_PAGE: Final = """<!doctype html>
+STATIC_DIR = Path(__file__).parents[1] / "static"
+STYLESHEET, ICON = (STATIC_DIR / "convenor.css").read_bytes(), (STATIC_DIR / "icon.svg").read_bytes()
+STYLESHEET_URL = f"/convenor.css?v={sha256(STYLESHEET).hexdigest()[:12]}"
+HTML_CONTENT_TYPE: Final = "text/html; charset=utf-8"
+_PAGE_TEMPLATE: Final = """<!doctype html>
 <html lang="{language}" dir="{direction}">
 <head>
 <meta charset="utf-8">
@@ -52,15 +52,15 @@ class Navigation:
     """The links in a page's header, and the participation policy in its footer."""
 
     name: str = "Convenor"
-    at: str = "/"
+    home_path: str = "/"
     """The target of the name at the start of the header."""
     menu: tuple[tuple[str, LazyText], ...] = (("/inbox", Text("Inbox")),)
     """The path and label of each menu entry."""
-    here: str = ""
+    current_path: str = ""
     """The path of the menu entry to mark as current."""
-    me: tuple[str, LazyText] | None = None
+    account_link: tuple[str, LazyText] | None = None
     """The path and label of the link to the user's inbox, or to the sign-in page."""
-    terms: str = ""
+    policy: str = ""
     """The group's participation policy."""
 
 
@@ -71,93 +71,102 @@ class PageLayout:
     operator: str = ""
     """The name of the server's operator, for the footer. Empty if it is not configured."""
 
-    def page(
+    def render_document(
         self,
         main: Html | Markup,
-        reader: UserLocale,
-        place: Navigation,
+        locale: UserLocale,
+        navigation: Navigation,
         title: str,
         *,
         head: Html = EMPTY_HTML,
-        above: Html | Markup = EMPTY_HTML,
+        banner: Html | Markup = EMPTY_HTML,
     ) -> bytes:
         """Render a complete HTML document as UTF-8.
 
         `title` is plain text. `head` is added to the document's head, and `banner` precedes the header.
         """
-        skip_link, header, footer = _around(place, reader.language, self.operator)
-        return _PAGE.format(
-            language=reader.language,
-            direction=get_text_direction(reader.language),
+        skip_link, header, footer = _render_header_and_footer(navigation, locale.language, self.operator)
+        return _PAGE_TEMPLATE.format(
+            language=locale.language,
+            direction=get_text_direction(locale.language),
             title=escape(title),
-            style=STYLE,
+            style=STYLESHEET_URL,
             head=head,
             skip=skip_link,
-            above=above,
+            above=banner,
             top=header,
             main=main,
             foot=footer,
         ).encode()
 
-    def alone(self, page: HttpResponse, url: str, name: str) -> HttpResponse:
+    def make_download(self, page: HttpResponse, url: str, filename: str) -> HttpResponse:
         """Turn a page into a self-contained attachment, with inline styles and absolute links to `url`."""
-        stylesheet_link = f'<link rel="stylesheet" href="{STYLE}">'.encode()
-        body = page.body.replace(stylesheet_link, b"<style>%s</style>" % SHEET).replace(
+        stylesheet_link = f'<link rel="stylesheet" href="{STYLESHEET_URL}">'.encode()
+        body = page.body.replace(stylesheet_link, b"<style>%s</style>" % STYLESHEET).replace(
             b' href="/', f' href="{url}/'.encode()
         )
-        return replace(page, body=body, headers={"Content-Disposition": f'attachment; filename="{name}"'})
+        return replace(page, body=body, headers={"Content-Disposition": f'attachment; filename="{filename}"'})
 
-    def private(
+    def make_private_response(
         self,
         main: Html | Markup,
-        reader: UserLocale,
+        locale: UserLocale,
         title: LazyText,
         *,
         status: int = 200,
-        above: Html | Markup = EMPTY_HTML,
+        banner: Html | Markup = EMPTY_HTML,
         headers: Mapping[str, str] | None = None,
-        place: Navigation | None = None,
+        navigation: Navigation | None = None,
     ) -> HttpResponse:
         """Render a personal page as a response that browsers and proxies must not cache."""
-        place = place or Navigation()
-        body = self.page(main, reader, place, format_text(title, reader, _PLAIN), above=above)
-        return HttpResponse(status, body, HTML, {"Cache-Control": "no-store", **(headers or {})})
+        navigation = navigation or Navigation()
+        body = self.render_document(
+            main, locale, navigation, format_text(title, locale, _PLAIN), banner=banner
+        )
+        return HttpResponse(status, body, HTML_CONTENT_TYPE, {"Cache-Control": "no-store", **(headers or {})})
 
 
 @lru_cache(maxsize=1024)
-def _around(place: Navigation, language: str, operator: str) -> tuple[str, str, str]:
+def _render_header_and_footer(navigation: Navigation, language: str, operator: str) -> tuple[str, str, str]:
     """Render the skip link, the header and the footer. They are cached because many pages share them."""
-    skip_link = f'<a class="skip" href="#main">{_html(Text("Skip to the content"), language)}</a>'
-    links = "\n".join(link(url, label, language, here=url == place.here) for url, label in place.menu)
-    menu = f'<nav aria-label="{_html(Text("Pages"), language)}">\n{links}\n</nav>\n' if links else ""
-    account_link = (
-        f'<a class="me" href="{place.me[0]}">{_html(place.me[1], language)}</a>\n' if place.me else ""
+    skip_link = f'<a class="skip" href="#main">{_escape_text(Text("Skip to the content"), language)}</a>'
+    links = "\n".join(
+        render_link(url, label, language, is_current=url == navigation.current_path)
+        for url, label in navigation.menu
     )
-    home_link = f'<a href="{place.at}">{escape(place.name)}</a>'
+    menu = f'<nav aria-label="{_escape_text(Text("Pages"), language)}">\n{links}\n</nav>\n' if links else ""
+    account_link = (
+        f'<a class="me" href="{navigation.account_link[0]}">{_escape_text(navigation.account_link[1], language)}</a>\n'
+        if navigation.account_link
+        else ""
+    )
+    home_link = f'<a href="{navigation.home_path}">{escape(navigation.name)}</a>'
     header = f'<header class="top">\n{home_link}\n{menu}{account_link}</header>'
-    operator_note = f"{_html(Text('Run by {operator}.', operator=operator), language)} " if operator else ""
+    operator_note = (
+        f"{_escape_text(Text('Run by {operator}.', operator=operator), language)} " if operator else ""
+    )
     credit, public = Text("Kept by Convenor."), Text("What is public here, and what is not")
-    footer = f"{link('/convenor', credit, language)} {operator_note}{link('/convenor', public, language)}"
-    footer += f" · {link('/help/', Text('Guides'), language)}"
+    footer = f"{render_link('/convenor', credit, language)} {operator_note}{render_link('/convenor', public, language)}"
+    footer += f" · {render_link('/help/', Text('Guides'), language)}"
     policy = ""
-    if place.terms:
-        text = phrases.format_participation_policy(place.terms)
-        policy = f"<p>{Renderer(reader=UserLocale(language)).say(text)}</p>\n"
+    if navigation.policy:
+        text = phrases.format_participation_policy(navigation.policy)
+        policy = f"<p>{HtmlRenderer(locale=UserLocale(language)).render_text(text)}</p>\n"
     return skip_link, header, f'<footer class="foot">\n{policy}<p>{footer}</p>\n</footer>'
 
 
 @lru_cache(maxsize=1024)
-def section(title: Text, language: str, *links: tuple[str, LazyText]) -> Html:
+def render_link_section(title: Text, language: str, *links: tuple[str, LazyText]) -> Html:
     """Render a heading, followed by links given as pairs of URL and label."""
-    items = "<br>".join(link(url, label, language) for url, label in links)
-    return Html(f"<h2>{_html(title, language)}</h2>\n" + (f"<p>{items}</p>\n" if items else ""))
+    items = "<br>".join(render_link(url, label, language) for url, label in links)
+    return Html(f"<h2>{_escape_text(title, language)}</h2>\n" + (f"<p>{items}</p>\n" if items else ""))
 
 
-def link(to: str, words: LazyText, language: str, *, here: bool = False) -> Html:
+def render_link(url: str, label: LazyText, language: str, *, is_current: bool = False) -> Html:
     """Render a link, optionally marked as the current page."""
-    current = ' aria-current="page"' if here else ""
-    return Html(f'<a href="{escape(to)}"{current}>{_html(words, language)}</a>')
+    current = ' aria-current="page"' if is_current else ""
+    return Html(f'<a href="{escape(url)}"{current}>{_escape_text(label, language)}</a>')
 
 
-def _html(words: LazyText, language: str) -> str:
-    return escape(format_text(words, UserLocale(language), _PLAIN))
+def _escape_text(text: LazyText, language: str) -> str:
+    return escape(format_text(text, UserLocale(language), _PLAIN))

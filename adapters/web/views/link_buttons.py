@@ -1,20 +1,17 @@
 """Detection of buttons that only open a form or a list, which pages render as links."""
 
 from __future__ import annotations
+
 from collections.abc import Mapping
 from typing import Generic
-from urllib.parse import quote
-from urllib.parse import urlencode
+from urllib.parse import quote, urlencode
+
 from bot.blocks import Button
 from bot.engine.dispatcher import Engine
-from bot.framework.commands import Menu
-from bot.framework.commands import NewMenuItem
-from bot.framework.commands import Scope
-from bot.framework.signature import GROUP
-from bot.framework.signature import CommandSignature
+from bot.framework.commands import Menu, NewMenuItem, Scope
+from bot.framework.signature import GROUP_PARAM, CommandSignature
 from bot.frozen import frozen
-from bot.models.interactions import Reply
-from bot.models.interactions import Response
+from bot.models.interactions import Reply, Response
 from bot.ports import T
 
 
@@ -24,33 +21,37 @@ class LinkButtons(Generic[T]):
 
     engine: Engine[T]
 
-    def opens(self, button: Button) -> bool:
+    def is_navigation(self, button: Button) -> bool:
         """Return whether a button only runs a read-only command or opens an empty form."""
-        signature, values = self.engine.specs.get(button.path), dict(button.values)
+        signature, values = self.engine.signatures.get(button.path), dict(button.values)
         if signature is None or signature.command.read_only:
             return signature is not None
-        return not values.keys() - {GROUP} and _lacks(signature, values)
+        return not values.keys() - {GROUP_PARAM} and _has_missing_arguments(signature, values)
 
-    def address(self, button: Button) -> str:
+    def get_command_url(self, button: Button) -> str:
         """Return the `/ask/` URL of a button for a signed-in user, or "" if it must be submitted.
 
         A button that opens a form for an entity has no URL, because forms do not accept entity keys.
         """
-        signature, values = self.engine.specs.get(button.path), dict(button.values)
-        if signature is None or _lacks(signature, values) is signature.command.read_only:
+        signature, values = self.engine.signatures.get(button.path), dict(button.values)
+        if signature is None or _has_missing_arguments(signature, values) is signature.command.read_only:
             return ""
-        if not signature.command.read_only and values.keys() - {GROUP} and not _begins(signature, values):
+        if (
+            not signature.command.read_only
+            and values.keys() - {GROUP_PARAM}
+            and not _is_new_menu_entry(signature, values)
+        ):
             return ""
         query = f"?{urlencode(values)}" if values else ""
         return f"/ask/{button.path.replace(' ', '.')}{query}"
 
-    def page(self, button: Button, at: str) -> str:
+    def get_list_url(self, button: Button, group_path: str) -> str:
         """Return the URL of the group's list that a button shows, or "" for any other button.
 
         Buttons with entity keys have no such URL, because group pages identify entities by short id.
         """
-        signature = self.engine.specs.get(button.path)
-        values = {name: value for name, value in button.values if name != GROUP}
+        signature = self.engine.signatures.get(button.path)
+        values = {name: value for name, value in button.values if name != GROUP_PARAM}
         pages = signature.command.list_pages() if signature else []
         if signature is None or not pages or pages[0].endswith("-"):
             return ""
@@ -58,28 +59,33 @@ class LinkButtons(Generic[T]):
             return ""
         query = "&".join(f"{name}={quote(value)}" for name, value in values.items() if value)
         page = pages[0]
-        return (at if page == "/" else f"{at}/{page}") + (f"?{query}" if query else "")
+        return (group_path if page == "/" else f"{group_path}/{page}") + (f"?{query}" if query else "")
 
-    def instead(self, path: str, given: Mapping[str, str], answer: Response) -> str:
+    def get_canonical_url(self, path: str, arguments: Mapping[str, str], response: Response) -> str:
         """Return the URL of the entity, group or list page with the same content as a response, or ""."""
-        signature = self.engine.specs.get(path)
-        if signature is None or not isinstance(answer, Reply) or not answer.accepted or not answer.address:
+        signature = self.engine.signatures.get(path)
+        if (
+            signature is None
+            or not isinstance(response, Reply)
+            or not response.accepted
+            or not response.group_slug
+        ):
             return ""
-        command, group_path = signature.command, f"/{answer.address}"
-        if answer.entry is not None:
-            return f"{group_path}/{answer.entry.id}"
+        command, group_path = signature.command, f"/{response.group_slug}"
+        if response.list_item is not None:
+            return f"{group_path}/{response.list_item.short_id}"
         if command.scope is Scope.GROUP and (
             command.find_menu_item(Menu.PAGES) or command.list_pages() == ["/"]
         ):
-            return self.page(Button(command.description, path, tuple(given.items())), group_path)
+            return self.get_list_url(Button(command.description, path, tuple(arguments.items())), group_path)
         return ""
 
 
-def _lacks(spec: CommandSignature, values: Mapping[str, str]) -> bool:
-    return any(param.required and not values.get(param.name) for param in spec.params)
+def _has_missing_arguments(signature: CommandSignature, values: Mapping[str, str]) -> bool:
+    return any(param.required and not values.get(param.name) for param in signature.params)
 
 
-def _begins(spec: CommandSignature, values: Mapping[str, str]) -> bool:
+def _is_new_menu_entry(signature: CommandSignature, values: Mapping[str, str]) -> bool:
     """Return whether these are the values of an entry on the "New" page."""
-    chosen = {name: value for name, value in values.items() if name != GROUP}
-    return any(dict(entry.values) == chosen for entry in spec.command.list_entry_points(NewMenuItem))
+    chosen = {name: value for name, value in values.items() if name != GROUP_PARAM}
+    return any(dict(entry.values) == chosen for entry in signature.command.list_entry_points(NewMenuItem))

@@ -13,17 +13,17 @@ from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus
 from bot.models.notifications import DAY
 from commands.digests import views
-from commands.digests.models import Week
+from commands.digests.models import DigestContent
 from commands.digests.rules import DEFAULT_RULE, WEEK, is_weekly
-from commands.digests.summaries import format_audit_reference, read_week
+from commands.digests.summaries import collect_digest, format_audit_reference
 from storage.digests import schedules
-from storage.digests.schedules import Digest
+from storage.digests.schedules import DigestSchedule
 from storage.members import people
 from storage.session import UnitOfWork
 
-DIGEST = "digest"
+COORDINATOR_DIGEST_MESSAGE = "digest"
 """The kind of the message to a coordinator. Its subject is the key of an issue."""
-THIS_WEEK = "this week"
+WEEKLY_DIGEST_MESSAGE = "this week"
 """The kind of the message to a mailing list. Its subject is the key of an issue."""
 
 
@@ -40,47 +40,47 @@ def render_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         return None
     schedule = schedules.get_by_id(tx, issue.digest_id)
     group = people.get_group(tx, schedule.group_id)
-    locale = people.reader_at(tx, context.address, group)
-    if locale is None or group.stage is GroupStatus.CLOSED:
+    locale = people.find_recipient_locale(tx, context.address, group)
+    if locale is None or group.status is GroupStatus.CLOSED:
         return None
-    content = read_week(
+    content = collect_digest(
         context.registry,
         tx,
         group,
         context.now,
         since=issue.period_start,
         until=schedule.due_at,
-        coordinates=channel.is_private,
-        person=people.person_of_address(tx, context.address) if channel.is_private else None,
-        read_in=channel,
-        by_mail=channel.is_private and channel.account.is_email,
+        is_coordinator=channel.is_private,
+        person_id=people.find_person_id_by_address(tx, context.address) if channel.is_private else None,
+        channel=channel,
+        is_email=channel.is_private and channel.account.is_email,
         results=issue.results,
     )
     content = replace(content, period=(issue.period_start, issue.period_end))
     if channel.is_private:
         blocks = render_for_coordinator(context.registry, tx, content, schedule)
-        return MessageContent(blocks, locale, groups=(group.id,))
-    if not content.is_news:  # The message was delayed, and its news is out of date.
+        return MessageContent(blocks, locale, group_ids=(group.id,))
+    if not content.has_news:  # The message was delayed, and its news is out of date.
         return None
     return MessageContent(
-        views.weekly(content, format_audit_reference(context.registry, tx, group)),
+        views.render_weekly_digest(content, format_audit_reference(context.registry, tx, group)),
         locale,
-        push=views.format_push_text(content),
+        notification_text=views.format_push_text(content),
     )
 
 
 def render_for_coordinator(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, week: Week, digest: Digest
+    registry: Registry[UnitOfWork], tx: UnitOfWork, content: DigestContent, schedule: DigestSchedule
 ) -> tuple[Block, ...]:
     """Render a coordinator's digest. Each issue suggests one more feature, until none is left."""
-    tips = week.offers().shown[digest.sent - 1 : digest.sent]
+    tips = content.get_feature_tips().lines[schedule.issue_count - 1 : schedule.issue_count]
     # After quiet weeks the period is longer, but it is still a weekly digest if all results are recent.
-    is_recent = week.oldest_result_at is None or week.period[1] - week.oldest_result_at <= WEEK + DAY
-    return views.digest(
-        week,
+    is_recent = content.oldest_result_at is None or content.period[1] - content.oldest_result_at <= WEEK + DAY
+    return views.render_coordinator_digest(
+        content,
         tips,
-        Recurrence(digest.rule) if digest.rule else None,
-        format_audit_reference(registry, tx, week.group),
-        is_default=digest.rule == DEFAULT_RULE,
-        is_week=is_weekly(digest) and is_recent,
+        Recurrence(schedule.rule) if schedule.rule else None,
+        format_audit_reference(registry, tx, content.group),
+        is_default=schedule.rule == DEFAULT_RULE,
+        covers_one_week=is_weekly(schedule) and is_recent,
     )

@@ -11,33 +11,38 @@ from collections.abc import Iterator, Sequence
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, make_button
 from bot.framework.context import MessageContext
-from bot.framework.joining import JOIN, render_participation_policy, way_in
+from bot.framework.joining import JOIN_PATH, render_join_control, render_participation_policy
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
-from bot.i18n import Bold, LazyText, Link, Text, join_and, verbatim
+from bot.i18n import Bold, LazyText, Link, Text, join_and, verbatim_text
 from bot.models.interactions import MessageContent
 from bot.models.members import Group, GroupStatus, JoinPolicy
 from bot.rendering.phrases import join_lines
 from commands.digests.rules import WEEK
-from commands.digests.summaries import items_of, line_of, near, record_url
+from commands.digests.summaries import (
+    list_nearby_channels,
+    list_section_items,
+    make_audit_log_url,
+    make_chat_line,
+)
 from storage import audit
 from storage.groups import groups
 from storage.members import people, role_mappings
 from storage.session import UnitOfWork
 
-POLLS = 3
-ACTIONS = 3
+MAX_POLLS = 3
+MAX_ACTION_ITEMS = 3
 
 
-def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_pinned_card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a group's pinned card, or return None if the group is closed.
 
     A new group with nothing to show gets a welcome that explains how to join.
     """
     tx, group = context.tx, people.get_group(context.tx, int(context.subject))
-    if group.stage is GroupStatus.CLOSED:
+    if group.status is GroupStatus.CLOSED:
         return None
     channel = ChannelRef.parse(context.address)
-    channels = near(groups.list_channel_addresses(tx, group.id), channel)
+    channels = list_nearby_channels(groups.list_channel_addresses(tx, group.id), channel)
     summary_context = SummaryContext(
         registry=context.registry,
         tx=tx,
@@ -45,32 +50,32 @@ def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         group=group,
         since=context.now - WEEK,
         until=context.now + WEEK,
-        coordinates=False,
+        is_coordinator=False,
         platform=channel.platform,
     )
 
     def list_items(section: SummarySection) -> list[SummaryItem]:
-        return items_of(context.registry, summary_context, section)
+        return list_section_items(context.registry, summary_context, section)
 
     def render_section(title: Text, items: Sequence[SummaryItem], limit: int) -> list[Paragraph]:
-        texts: list[LazyText] = [line_of(tx, item, channels).text for item in items[:limit]]
+        texts: list[LazyText] = [make_chat_line(tx, item, channels).text for item in items[:limit]]
         if len(items) > limit:
             texts.append(Text("and {k} more", k=len(items) - limit))
         return [Paragraph(join_lines(Text("{title}", title=Bold(title)), *texts))] if texts else []
 
-    polls, action_items = list_items(SummarySection.OPEN), list_items(SummarySection.WORK)
+    polls, action_items = list_items(SummarySection.OPEN), list_items(SummarySection.ASSIGNMENTS)
     overdue, to_do = (
-        [item for item in action_items if item.urgent],
-        [item for item in action_items if not item.urgent],
+        [item for item in action_items if item.is_urgent],
+        [item for item in action_items if not item.is_urgent],
     )
-    overdue_shown = min(len(overdue), ACTIONS - bool(to_do))
-    serving = [item.text for item in list_items(SummarySection.SERVING)]
+    overdue_shown = min(len(overdue), MAX_ACTION_ITEMS - bool(to_do))
+    serving = [item.text for item in list_items(SummarySection.CURRENT_TURNS)]
     blocks: list[Block] = [
         *([Paragraph(join_lines(*serving))] if serving else []),
-        *render_section(Text("Vote now"), polls, POLLS),
+        *render_section(Text("Vote now"), polls, MAX_POLLS),
         *render_section(Text("Late"), overdue, overdue_shown),
-        *render_section(Text("To do"), to_do, ACTIONS - overdue_shown),
-        *(Paragraph(item.text) for item in list_items(SummarySection.UNREACHED)),
+        *render_section(Text("To do"), to_do, MAX_ACTION_ITEMS - overdue_shown),
+        *(Paragraph(item.text) for item in list_items(SummarySection.UNREACHABLE)),
     ]
     push_text = Text(
         "This week in {group}: {open} to vote on, {to_do} to do, {late} late.",
@@ -80,35 +85,40 @@ def card(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         late=len(overdue),
     )
     report_buttons = [button for item in list_items(SummarySection.REPORTS) for button in item.buttons]
-    if not blocks and not report_buttons and group.stage is GroupStatus.FORMING:
-        blocks, push_text = [*_welcome(tx, group)], Text("{group} decides here.", group=group.name)
+    if not blocks and not report_buttons and group.status is GroupStatus.FORMING:
+        blocks, push_text = [*_render_welcome(tx, group)], Text("{group} decides here.", group=group.name)
     else:
         blocks = [
             *(blocks or [Paragraph(Text("Nothing is open."))]),
-            ButtonRow((*_buttons(group), *report_buttons)),
+            ButtonRow((*_make_buttons(group), *report_buttons)),
         ]
-    if url := record_url(context.registry, tx, group):
+    if url := make_audit_log_url(context.registry, tx, group):
         count, _ = audit.get_head(tx, group.id)
         blocks.append(Footnote(Text("{record}", record=Link(Text("Record {n}", n=count), url))))
-    heading = Heading(verbatim(group.name))
-    return MessageContent((heading, *blocks), group.reader, push=push_text, is_silent=True, is_pinned=True)
+    heading = Heading(verbatim_text(group.name))
+    return MessageContent(
+        (heading, *blocks), group.locale, notification_text=push_text, is_silent=True, is_pinned=True
+    )
 
 
-def _welcome(tx: UnitOfWork, group: Group) -> Iterator[Block]:
-    if group.joining is JoinPolicy.ROLES:
+def _render_welcome(tx: UnitOfWork, group: Group) -> Iterator[Block]:
+    if group.join_policy is JoinPolicy.ROLES:
         yield Paragraph(
-            Text("{roles} vote here with one tap.", roles=join_and(*role_mappings.voting(tx, group.id)))
+            Text(
+                "{roles} vote here with one tap.",
+                roles=join_and(*role_mappings.list_voting_role_names(tx, group.id)),
+            )
         )
-        yield ButtonRow(tuple(_buttons(group)))
+        yield ButtonRow(tuple(_make_buttons(group)))
     else:
         yield Paragraph(Text("{group} decides here. Join to vote with one tap.", group=group.name))
-        yield way_in(tx, group.id, Text("Join as"))
+        yield render_join_control(tx, group.id, Text("Join as"))
     yield from render_participation_policy(group)
 
 
-def _buttons(group: Group) -> Iterator[Button]:
+def _make_buttons(group: Group) -> Iterator[Button]:
     yield make_button(Text("My inbox"), "me", group.id)
-    if group.joining is not JoinPolicy.ROLES:
-        yield make_button(Text("Join"), JOIN, group.id)
-    if group.stage is not GroupStatus.FORMING:
+    if group.join_policy is not JoinPolicy.ROLES:
+        yield make_button(Text("Join"), JOIN_PATH, group.id)
+    if group.status is not GroupStatus.FORMING:
         yield make_button(Text("Decisions"), "decision list", group.id)

@@ -15,76 +15,84 @@ from bot.i18n import LazyText, Plural, ShortDay, Text, TextArg, join_and
 from bot.models.notifications import DAY
 from bot.rendering.phrases import join_lines, with_label
 from commands.digests.rules import WEEK
-from commands.digests.summaries import items_of
+from commands.digests.summaries import list_section_items
 from commands.digests.views import format_period
 from storage.account import notifications
 from storage.members import memberships
 from storage.session import UnitOfWork
 
-FRESH: Final = timedelta(days=2)
+MAX_DELAY: Final = timedelta(days=2)
 """How long after its scheduled time a weekly digest is still sent."""
-MOST: Final = 10
+MAX_SECTION_LINES: Final = 10
 """The number of lines under one heading. The rest are only counted."""
 
 
-def _find_period(reader: SummaryContext[UnitOfWork]) -> tuple[datetime, datetime] | None:
+def _find_period(recipient: SummaryContext[UnitOfWork]) -> tuple[datetime, datetime] | None:
     """Return the period from the member's previous weekly digest to their own hour, or None if none is due."""
-    settings = notifications.find_settings(reader.tx, reader.person or 0)
+    settings = notifications.find_settings(recipient.tx, recipient.person_id or 0)
     if settings is None:
         return None
-    schedule = settings.weekly_rhythm
-    end = schedule.get_last_by(schedule.day(reader.now))
-    if not max(reader.since, reader.now - FRESH) < end <= reader.now:
+    schedule = settings.weekly_schedule
+    end = schedule.get_last_by(schedule.get_local_date(recipient.now))
+    if not max(recipient.since, recipient.now - MAX_DELAY) < end <= recipient.now:
         return None
-    prefix = _make_key(reader.group.id, None)
+    prefix = _make_key(recipient.group.id, None)
     sent = [
-        item.thing for item in notifications.list_notified(reader.tx, settings.person_id) if item.is_delivered
+        item.entity_key
+        for item in notifications.list_notified(recipient.tx, settings.person_id)
+        if item.is_delivered
     ]
     ends = {datetime.fromisoformat(key.removeprefix(prefix)) for key in sent if key.startswith(prefix)}
     if start := max(ends - {end}, default=None):
         # After a change of settings, the new hour may closely follow a digest sent at the old one.
-        return (start, end) if end - start > FRESH else None
+        return (start, end) if end - start > MAX_DELAY else None
     # A member's first digest also covers those missed since joining, such as during an absence.
-    membership = memberships.find_latest(reader.tx, reader.group.id, settings.person_id)
-    joined_at = max(membership.since, end - notifications.REMEMBERED) if membership else end
-    return min(joined_at, schedule.get_last_by(schedule.day(end) - DAY)), end
+    membership = memberships.find_latest(recipient.tx, recipient.group.id, settings.person_id)
+    joined_at = max(membership.joined_at, end - notifications.ITEM_RETENTION) if membership else end
+    return min(joined_at, schedule.get_last_by(schedule.get_local_date(end) - DAY)), end
 
 
 def _make_key(group_id: int, end: datetime | None) -> str:
     return f"weekly {group_id} {end.isoformat() if end else ''}"
 
 
-def this_week(reader: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
+def list_weekly_updates(recipient: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
     """Yield a member's weekly digest, if one is due and has news. Coordinators get their own digest instead."""
-    group, period = reader.group, None if reader.coordinates else _find_period(reader)
+    group, period = recipient.group, None if recipient.is_coordinator else _find_period(recipient)
     if period is None:
         return
     start, end = period
-    context = replace(reader, since=start, until=end + WEEK)
+    context = replace(recipient, since=start, until=end + WEEK)
     sources = context.registry.get_hooks(hooks.email_updates)
-    updates = [update for source in sources if source is not this_week for update in source(context)]
+    updates = [
+        update for source in sources if source is not list_weekly_updates for update in source(context)
+    ]
     decided, undecided, minutes = (
-        [update for update in updates if update.section is section and update.at <= end]
+        [update for update in updates if update.section is section and update.occurred_at <= end]
         for section in (SummarySection.DECIDED, SummarySection.UNDECIDED, SummarySection.MINUTES)
     )
-    open_polls = items_of(context.registry, replace(context, person=None), SummarySection.OPEN)
-    status_items = items_of(context.registry, context, SummarySection.STANDING)
+    open_polls = list_section_items(context.registry, replace(context, person_id=None), SummarySection.OPEN)
+    status_items = list_section_items(context.registry, context, SummarySection.STATUS)
     # A poll that opens later must not cause a digest that had nothing to report at its time.
     was_open = any(item.opened_at is not None and item.opened_at <= end for item in open_polls)
     if not (
-        decided or undecided or minutes or was_open or any(start < item.at <= end for item in status_items)
+        decided
+        or undecided
+        or minutes
+        or was_open
+        or any(start < item.timestamp <= end for item in status_items)
     ):
         return
-    unvoted = {item.short for item in items_of(context.registry, context, SummarySection.OPEN)}
+    unvoted = {item.short_id for item in list_section_items(context.registry, context, SummarySection.OPEN)}
     blocks = (
-        *_part(Text("Decided"), [_news(update) for update in decided]),
-        *_part(Text("Not decided"), [_news(update) for update in undecided]),
-        *_part(
+        *_render_section(Text("Decided"), [_format_update(update) for update in decided]),
+        *_render_section(Text("Not decided"), [_format_update(update) for update in undecided]),
+        *_render_section(
             Text("Open", context="polls"),
-            [_open(group.id, item, item.short in unvoted) for item in open_polls],
+            [_format_open_poll(group.id, item, item.short_id in unvoted) for item in open_polls],
         ),
-        *_part(Text("Meetings"), [_news(update) for update in minutes]),
-        *(Paragraph(_standing(group.id, item, item.label)) for item in status_items if item.label),
+        *_render_section(Text("Meetings"), [_format_update(update) for update in minutes]),
+        *(Paragraph(_format_status_line(group.id, item, item.label)) for item in status_items if item.label),
         Footnote(format_period(start, end)),
     )
     counts: list[LazyText] = [
@@ -96,10 +104,10 @@ def this_week(reader: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
         )
         if count.n
     ]
-    counts += (Text("minutes of {day}", day=ShortDay(update.at)) for update in minutes[-1:])
+    counts += (Text("minutes of {day}", day=ShortDay(update.occurred_at)) for update in minutes[-1:])
     yield EmailUpdate(
         key=_make_key(group.id, end),
-        at=end,
+        occurred_at=end,
         title=Text("This week"),
         subject=Text("This week: {what}", what=join_and(*counts))
         if counts
@@ -107,33 +115,40 @@ def this_week(reader: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
         gist=Text("This week"),
         blocks=blocks,
         button=make_button(Text("Open {group}", group=group.name), "group show", group.id),
-        group=group.id,
-        asks=True,
-        covers=frozenset(update.key for update in (*decided[:MOST], *undecided[:MOST], *minutes[:MOST])),
+        group_id=group.id,
+        invites_reply=True,
+        covered_keys=frozenset(
+            update.key
+            for update in (
+                *decided[:MAX_SECTION_LINES],
+                *undecided[:MAX_SECTION_LINES],
+                *minutes[:MAX_SECTION_LINES],
+            )
+        ),
     )
 
 
-def _part(title: LazyText, things: Sequence[LazyText]) -> Iterator[Block]:
-    if things:
+def _render_section(title: LazyText, lines: Sequence[LazyText]) -> Iterator[Block]:
+    if lines:
         yield Heading(title)
-        yield from map(Paragraph, things[:MOST])
-    if more := len(things[MOST:]):
+        yield from map(Paragraph, lines[:MAX_SECTION_LINES])
+    if more := len(lines[MAX_SECTION_LINES:]):
         yield Paragraph(Text("and {k} more", k=more))
 
 
-def _thing(title: TextArg, text: LazyText) -> LazyText:
+def _format_entry(title: TextArg, text: LazyText) -> LazyText:
     return join_lines(Text("{title}", title=title), text)
 
 
-def _news(update: EmailUpdate) -> LazyText:
-    assert update.brief is not None, "only the week has none"
-    return _thing(link_title(update.title, update.group, update.short), update.brief)
+def _format_update(update: EmailUpdate) -> LazyText:
+    assert update.summary_line is not None, "only the week has none"
+    return _format_entry(link_title(update.title, update.group_id, update.short_id), update.summary_line)
 
 
-def _open(group_id: int, item: SummaryItem, waits: bool) -> LazyText:
-    text = Text("{text} You have not voted yet.", text=item.text) if waits else item.text
-    return _thing(link_title(item.title, group_id, item.short), text)
+def _format_open_poll(group_id: int, item: SummaryItem, is_unvoted: bool) -> LazyText:
+    text = Text("{text} You have not voted yet.", text=item.text) if is_unvoted else item.text
+    return _format_entry(link_title(item.title, group_id, item.short_id), text)
 
 
-def _standing(group_id: int, item: SummaryItem, label: LazyText) -> LazyText:
-    return with_label(Text("{label}:", label=label), link_title(item.text, group_id, item.short))
+def _format_status_line(group_id: int, item: SummaryItem, label: LazyText) -> LazyText:
+    return with_label(Text("{label}:", label=label), link_title(item.text, group_id, item.short_id))

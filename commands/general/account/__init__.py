@@ -12,54 +12,65 @@ To find out why a reminder or another notification was sent, held or dropped, re
 from __future__ import annotations
 
 from bot.framework import hooks
-from bot.framework.events import ButtonPressed, GroupZoneChanged, MembersChanged
+from bot.framework.events import ButtonClicked, GroupTimezoneChanged, MembersChanged
 from bot.framework.feature import Feature, Handler, Job, Lookup, MessageType
-from bot.framework.member_events import MemberDeactivated, ProfileSeen
+from bot.framework.member_events import MemberDeactivated, ProfileReported
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.general.account import commands, jobs, lookup, notifications, summaries
 from commands.general.account.handlers import help_pages, inbox, settings, undo
 from storage.account import change_notices, delivery_log
-from storage.account.notifications import DAILY, REFUSED, REFUSES
+from storage.account.notifications import DAILY_MESSAGE_KIND, REFUSED_INBOX_QUERY, REFUSED_JOB
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="me",
     description=Text("what waits for you, and your settings"),
     commands=(
-        Handler(commands.Me, inbox.me),
-        Handler(commands.Help, help_pages.show_help),
-        Handler(commands.Undo, undo.undo),
-        Handler(commands.Settings, settings.settings, customize_form=settings.window),
+        Handler(commands.ShowInbox, inbox.show_inbox),
+        Handler(commands.ShowHelp, help_pages.show_help),
+        Handler(commands.UndoLastAction, undo.undo_last_action),
+        Handler(
+            commands.UpdatePersonalSettings,
+            settings.update_personal_settings,
+            customize_form=settings.customize_settings_form,
+        ),
     ),
     jobs=(
-        Job(delivery_log.PLAN, commands.MAILBOX, jobs.run_planner),
-        Job(delivery_log.PLAN_URGENTLY, commands.MAILBOX, jobs.run_planner_urgently),
-        Job(delivery_log.WAKE_BATCH, None, jobs.wake_batch),
-        Job(REFUSED, commands.MAILBOX, jobs.mark_refused),
-        Job(commands.CHECK_NAMED_JOB, commands.CHANNELS, jobs.check_named),
+        Job(delivery_log.PLAN_JOB, commands.RECIPIENT_ENTITY, jobs.run_planner),
+        Job(delivery_log.URGENT_PLAN_JOB, commands.RECIPIENT_ENTITY, jobs.run_planner_urgently),
+        Job(delivery_log.WAKE_BATCH_JOB, None, jobs.wake_planner_batch),
+        Job(REFUSED_JOB, commands.RECIPIENT_ENTITY, jobs.mark_unreachable),
+        Job(commands.PRUNE_MENTIONS_JOB, commands.JOB_GROUP_ENTITY, jobs.prune_mentions),
     ),
     entities=(
         Lookup(
-            commands.MAILBOX,
-            lookup.get_mailbox,
+            commands.RECIPIENT_ENTITY,
+            lookup.get_recipient_settings,
             lookup.suggest_nothing,
             lambda owner: str(owner.person_id),
         ),
-        Lookup(commands.CHANNELS, lookup.get_group, lookup.suggest_nothing, lambda group: str(group.id)),
+        Lookup(
+            commands.JOB_GROUP_ENTITY,
+            lookup.get_job_group,
+            lookup.suggest_nothing,
+            lambda group: str(group.id),
+        ),
     ),
-    messages=(MessageType(DAILY, notifications.render_message),),
+    messages=(MessageType(DAILY_MESSAGE_KIND, notifications.render_daily_message),),
     listeners={
-        ButtonPressed: notifications.on_button_pressed,
-        GroupZoneChanged: notifications.on_group_zone_changed,
+        ButtonClicked: notifications.on_button_clicked,
+        GroupTimezoneChanged: notifications.on_group_timezone_changed,
         MembersChanged: notifications.on_members_changed,
-        MemberDeactivated: notifications.on_member_gone,
-        ProfileSeen: settings.profile_seen,
+        MemberDeactivated: notifications.on_member_deactivated,
+        ProfileReported: settings.sync_platform_profile,
     },
     hooks=(
         hooks.inbox(
-            notifications.unreached, notifications.changes, precheck=(REFUSES, change_notices.WAITING)
+            notifications.list_unreachable_warnings,
+            notifications.list_change_items,
+            precheck=(REFUSED_INBOX_QUERY, change_notices.INBOX_QUERY),
         ),
-        hooks.summary_items({SummarySection.UNREACHED: summaries.list_named}),
+        hooks.summary_items({SummarySection.UNREACHABLE: summaries.list_mention_lines}),
     ),
 )

@@ -6,36 +6,36 @@ from typing import Annotated, Final
 
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Modal, Permission, Scope, Slash
 from bot.framework.params import ChoiceParam, IntParam, Syntax, TextParam
-from bot.i18n import Text, verbatim
+from bot.i18n import Text, verbatim_text
 from bot.models.notifications import NotificationFrequency
 from bot.parse import preferences
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-CHECK_NAMED_JOB: Final = "me called"
+PRUNE_MENTIONS_JOB: Final = "me called"
 
 
-MAILBOX = "mailbox"
+RECIPIENT_ENTITY = "mailbox"
 """The entity kind of a job whose subject is a person's notification settings."""
-CHANNELS = "channels"
+JOB_GROUP_ENTITY = "channels"
 """The entity kind of a job whose subject is a group."""
 
 
-class Me(Command):
+class ShowInbox(Command):
     path = "me"
     description = Text("See what waits for you")
     permission = Permission.ANYONE
-    scope = Scope.MAYBE
+    scope = Scope.OPTIONAL
     read_only = True
     example = "/inbox"
     entry_points = (Slash("inbox"),)
     page: Annotated[int, IntParam(description=Text("which page"), min_value=1, max_value=100)] = 1
 
 
-class Help(Command):
+class ShowHelp(Command):
     path = "help"
     description = Text("What you can do, and how to type it")
     permission = Permission.ANYONE
-    scope = Scope.MAYBE
+    scope = Scope.OPTIONAL
     read_only = True
     example = "/help poll"
     form = FormSpec(fields=("topic",))
@@ -43,7 +43,7 @@ class Help(Command):
     topic: Annotated[str, TextParam(description=Text("a word of the list, or a command"), max_length=60)] = ""
 
 
-class Undo(Command):
+class UndoLastAction(Command):
     path = "undo"
     description = Text("Take back what you did last in this group")
     title = Text("Undo")
@@ -66,7 +66,7 @@ class Weekday(StrEnum):
     SUNDAY = "sunday"
 
 
-class Hour(StrEnum):
+class NotificationHour(StrEnum):
     """The local hours at which a person can receive their daily message."""
 
     SEVEN = "7"
@@ -77,16 +77,16 @@ class Hour(StrEnum):
     EIGHTEEN = "18"
 
 
-HOURS = tuple((hour, verbatim(f"{hour}:00")) for hour in Hour)
-CLOCK = (
-    (Hour.SEVEN, "7:00, 7h, 7am"),
-    (Hour.EIGHT, "8:00, 8h, 8am"),
-    (Hour.NINE, "9:00, 9h, 9am"),
-    (Hour.TEN, "10:00, 10h, 10am"),
-    (Hour.TWELVE, "12:00, 12h, 12pm, noon, midi"),
-    (Hour.EIGHTEEN, "18:00, 18h, 6pm"),
+HOUR_LABELS = tuple((hour, verbatim_text(f"{hour}:00")) for hour in NotificationHour)
+HOUR_ALIASES = (
+    (NotificationHour.SEVEN, "7:00, 7h, 7am"),
+    (NotificationHour.EIGHT, "8:00, 8h, 8am"),
+    (NotificationHour.NINE, "9:00, 9h, 9am"),
+    (NotificationHour.TEN, "10:00, 10h, 10am"),
+    (NotificationHour.TWELVE, "12:00, 12h, 12pm, noon, midi"),
+    (NotificationHour.EIGHTEEN, "18:00, 18h, 6pm"),
 )
-WEEKDAYS = (
+WEEKDAY_LABELS = (
     (Weekday.MONDAY, Text("Monday")),
     (Weekday.TUESDAY, Text("Tuesday")),
     (Weekday.WEDNESDAY, Text("Wednesday")),
@@ -97,7 +97,7 @@ WEEKDAYS = (
 )
 
 
-class Settings(Command):
+class UpdatePersonalSettings(Command):
     """The command that changes personal settings, or shows them if no value is given.
 
     The value `auto` makes the language or time zone follow the platform and the group.
@@ -107,7 +107,7 @@ class Settings(Command):
     description = Text("Choose your messages, language and time zone")
     title = Text("Settings")
     permission = Permission.ANYONE
-    scope = Scope.MAYBE
+    scope = Scope.OPTIONAL
     example = "/settings at:8:00 zone:Nairobi"
     form = FormSpec(Text("Save"), ("messages", "at", "quiet", "language", "zone"))
     entry_points = (MenuItem(Menu.MORE), Modal())
@@ -130,13 +130,13 @@ class Settings(Command):
         ),
     ] = None
     at: Annotated[
-        Hour | None,
+        NotificationHour | None,
         ChoiceParam(
             description=Text("when the message comes"),
             label=Text("At what time?"),
-            choices=Hour,
-            labels=HOURS,
-            aliases=CLOCK,
+            choices=NotificationHour,
+            labels=HOUR_LABELS,
+            aliases=HOUR_ALIASES,
         ),
     ] = None
     quiet: Annotated[
@@ -145,13 +145,17 @@ class Settings(Command):
             description=Text("days without messages"),
             label=Text("Quiet days"),
             choices=Weekday,
-            labels=WEEKDAYS,
+            labels=WEEKDAY_LABELS,
             multiple=True,
         ),
     ] = ()
     language: Annotated[
-        str | None, replace(preferences.language(Text("your language, or auto")), syntax=Syntax.KEYWORD)
+        str | None,
+        replace(preferences.make_language_param(Text("your language, or auto")), syntax=Syntax.KEYWORD),
     ] = None
     zone: Annotated[
-        str | None, replace(preferences.zone(Text("your city or time zone, or auto")), syntax=Syntax.KEYWORD)
+        str | None,
+        replace(
+            preferences.make_timezone_param(Text("your city or time zone, or auto")), syntax=Syntax.KEYWORD
+        ),
     ] = None

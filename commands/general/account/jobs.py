@@ -10,10 +10,10 @@ from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
 from bot.models.members import Group
 from bot.models.notifications import DAY
-from commands.general.account.commands import CHECK_NAMED_JOB
+from commands.general.account.commands import PRUNE_MENTIONS_JOB
 from commands.general.account.handlers import email_updates, planner
-from commands.general.account.notifications import list_needs, refresh_messages
-from commands.general.account.summaries import is_awaited, is_named_for
+from commands.general.account.notifications import collect_pending_items, refresh_daily_messages
+from commands.general.account.summaries import is_mention_due, needs_mention
 from storage.account import delivery_log, notifications
 from storage.account.delivery_log import WakeBatch
 from storage.account.notifications import NotificationSettings, NotifiedItem
@@ -23,69 +23,80 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def run_planner(ctx: CommandContext[UnitOfWork], box: NotificationSettings, *, urgent: bool = False) -> None:
+def run_planner(
+    ctx: CommandContext[UnitOfWork], settings: NotificationSettings, *, urgent: bool = False
+) -> None:
     """Plan a person's notifications, and mention them on pinned cards for what cannot be delivered.
 
     With `urgent`, new items do not wait for the person's daily message.
     """
     tx, now = ctx.tx, ctx.now
-    pending = list_needs(ctx.registry, tx, now, box)
-    updates = email_updates.of_person(ctx.registry, tx, box, now)
-    undelivered = planner.run(ctx, box, pending, updates, urgent=urgent)
-    _name_on_pinned_cards(tx, now, box, [pending[key] for key in undelivered if key in pending])
-    if box.takes_mail(now) and memberships.absences(tx, box.person_id, now):
+    pending = collect_pending_items(ctx.registry, tx, now, settings)
+    updates = email_updates.list_email_updates(ctx.registry, tx, settings, now)
+    undelivered = planner.plan_notifications(ctx, settings, pending, updates, urgent=urgent)
+    _mention_on_pinned_cards(tx, now, settings, [pending[key] for key in undelivered if key in pending])
+    if settings.is_reachable_by_email(now) and memberships.list_absences_by_group(
+        tx, settings.person_id, now
+    ):
         # The weekly digest is due at the recipient's own hour, which no group's job knows.
-        delivery_log.wake(tx, box.person_id, box.weekly_rhythm.next(now))
-    elif box.had_today(now):
-        refresh_messages(
-            tx, (item for item in notifications.list_displayed(tx, box.person_id) if _is_stale(item, pending))
+        delivery_log.wake_planner(tx, settings.person_id, settings.weekly_schedule.get_next_after(now))
+    elif settings.was_notified_today(now):
+        refresh_daily_messages(
+            tx,
+            (
+                item
+                for item in notifications.list_displayed(tx, settings.person_id)
+                if _is_stale(item, pending)
+            ),
         )
 
 
-def run_planner_urgently(ctx: CommandContext[UnitOfWork], box: NotificationSettings) -> None:
+def run_planner_urgently(ctx: CommandContext[UnitOfWork], settings: NotificationSettings) -> None:
     """Run a person's notification planner for news that must not wait for their daily message."""
-    run_planner(ctx, box, urgent=True)
+    run_planner(ctx, settings, urgent=True)
 
 
-def wake_batch(ctx: CommandContext[UnitOfWork], subject: str) -> None:
+def wake_planner_batch(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     """Schedule the planner for one batch of a large audience."""
     delivery_log.wake_batch(ctx.tx, WakeBatch.parse(subject), ctx.now)
 
 
-def mark_refused(ctx: CommandContext[UnitOfWork], box: NotificationSettings) -> None:
+def mark_unreachable(ctx: CommandContext[UnitOfWork], settings: NotificationSettings) -> None:
     """Record that a person blocks the bot or that their address bounces, and mention them on pinned cards instead."""
     tx, now = ctx.tx, ctx.now
-    box = replace(box, told_at=None, refused_at=now)
-    notifications.store_mailbox(tx, box)
-    _name_on_pinned_cards(tx, now, box, list_needs(ctx.registry, tx, now, box).values())
+    settings = replace(settings, notified_at=None, refused_at=now)
+    notifications.save_settings(tx, settings)
+    _mention_on_pinned_cards(
+        tx, now, settings, collect_pending_items(ctx.registry, tx, now, settings).values()
+    )
 
 
-def check_named(ctx: CommandContext[UnitOfWork], group: Group) -> None:
+def prune_mentions(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     """Stop mentioning people who have nothing pending. The job repeats daily while anybody is mentioned."""
     tx = ctx.tx
-    for person_id in mentions.persons(tx, group.id):
-        if not is_awaited(ctx.registry, tx, ctx.now, person_id, group.id):
-            mentions.forget(tx, group.id, person_id)
-            pinned_card.refresh(tx, group.id)
-    if mentions.persons(tx, group.id):
-        outbox.schedule_job(tx, CHECK_NAMED_JOB, str(group.id), ctx.now + DAY)
+    for person_id in mentions.list_mentioned_person_ids(tx, group.id):
+        if not needs_mention(ctx.registry, tx, ctx.now, person_id, group.id):
+            mentions.delete_mention(tx, group.id, person_id)
+            pinned_card.refresh_pinned_card(tx, group.id)
+    if mentions.list_mentioned_person_ids(tx, group.id):
+        outbox.schedule_job(tx, PRUNE_MENTIONS_JOB, str(group.id), ctx.now + DAY)
 
 
-def _is_stale(item: NotifiedItem, needs: dict[str, InboxItem]) -> bool:
-    return item.thing not in needs and not item.line
+def _is_stale(item: NotifiedItem, pending: dict[str, InboxItem]) -> bool:
+    return item.entity_key not in pending and not item.replacement
 
 
-def _name_on_pinned_cards(
-    tx: UnitOfWork, now: datetime, box: NotificationSettings, needs: Iterable[InboxItem]
+def _mention_on_pinned_cards(
+    tx: UnitOfWork, now: datetime, settings: NotificationSettings, pending: Iterable[InboxItem]
 ) -> None:
-    if box.account is None:
+    if settings.account is None:
         return
     for group_id in {
-        pending_item.group
-        for pending_item in needs
-        if pending_item.group is not None and is_named_for(pending_item, now)
+        pending_item.group_id
+        for pending_item in pending
+        if pending_item.group_id is not None and is_mention_due(pending_item, now)
     }:
-        mentions.add(tx, group_id, box.person_id)
-        pinned_card.refresh(tx, group_id)
-        outbox.cancel_jobs(tx, CHECK_NAMED_JOB, str(group_id))
-        outbox.schedule_job(tx, CHECK_NAMED_JOB, str(group_id), now + DAY)
+        mentions.add_mention(tx, group_id, settings.person_id)
+        pinned_card.refresh_pinned_card(tx, group_id)
+        outbox.cancel_jobs(tx, PRUNE_MENTIONS_JOB, str(group_id))
+        outbox.schedule_job(tx, PRUNE_MENTIONS_JOB, str(group_id), now + DAY)

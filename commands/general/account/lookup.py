@@ -12,24 +12,26 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 
-def get_mailbox(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> NotificationSettings:
+def get_recipient_settings(
+    ctx: CommandContext[UnitOfWork], subject: str, is_key: bool
+) -> NotificationSettings:
     """Return a person's notification settings by id or private address, locked against other instances' jobs.
 
     Raises:
         CommandError: There is no such person.
     """
-    person_id = int(typed) if typed.isdecimal() else people.person_of_address(ctx.tx, typed)
-    settings = notifications.lock_mailbox(ctx.tx, person_id) if person_id is not None else None
+    person_id = int(subject) if subject.isdecimal() else people.find_person_id_by_address(ctx.tx, subject)
+    settings = notifications.lock_settings(ctx.tx, person_id) if person_id is not None else None
     if settings is None:
         raise not_found(Text("There is no such person."))
     return settings
 
 
-def get_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
+def get_job_group(ctx: CommandContext[UnitOfWork], subject: str, is_key: bool) -> Group:
     """Return the group whose id is the subject of a job."""
-    return people.get_group(ctx.tx, int(typed))
+    return people.get_group(ctx.tx, int(subject))
 
 
-def suggest_nothing(ctx: CommandContext[UnitOfWork], typed: str, suits: object) -> tuple[()]:
+def suggest_nothing(ctx: CommandContext[UnitOfWork], text: str, is_suitable: object) -> tuple[()]:
     """Return no suggestions, because only jobs refer to these entities."""
     return ()

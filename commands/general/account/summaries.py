@@ -11,42 +11,44 @@ from bot.framework.registry import Registry
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Text, join_and
 from bot.models.delivery_log import REMINDER_WINDOW
-from commands.general.account.notifications import list_needs
+from commands.general.account.notifications import collect_pending_items
 from storage.account import linking, notifications
 from storage.digests import mentions
 from storage.session import UnitOfWork
 
-MAX_NAMED = 10
+MAX_MENTIONS = 10
 """People that the pinned card mentions."""
 
 
-def is_named_for(need: InboxItem, now: datetime) -> bool:
+def is_mention_due(item: InboxItem, now: datetime) -> bool:
     """Return whether a pending item justifies a mention now. The planner also sees items that are far off."""
-    return need.names and (need.at_once or (need.due is not None and need.due <= now + REMINDER_WINDOW))
+    return item.mention_if_unreachable and (
+        item.notify_immediately or (item.due_at is not None and item.due_at <= now + REMINDER_WINDOW)
+    )
 
 
-def is_awaited(
+def needs_mention(
     registry: Registry[UnitOfWork], tx: UnitOfWork, now: datetime, person_id: int, group_id: int
 ) -> bool:
     """Return whether a person cannot be messaged directly and has an item in the group that justifies a mention."""
     settings = notifications.find_settings(tx, person_id)
-    if settings is None or settings.account is None or settings.takes(now):
+    if settings is None or settings.account is None or settings.is_reachable(now):
         return False
-    pending = list_needs(registry, tx, now, settings).values()
-    return any(item.group == group_id and is_named_for(item, now) for item in pending)
+    pending = collect_pending_items(registry, tx, now, settings).values()
+    return any(item.group_id == group_id and is_mention_due(item, now) for item in pending)
 
 
-def list_named(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_mention_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the pinned card's line that mentions unreachable people who have pending items."""
     tx, group_id = context.tx, context.group.id
     accounts = (
         account
-        for person_id in mentions.persons(tx, group_id)
+        for person_id in mentions.list_mentioned_person_ids(tx, group_id)
         for account in linking.list_accounts(tx, person_id)
         if account.platform == context.platform
-        and is_awaited(context.registry, tx, context.now, person_id, group_id)
+        and needs_mention(context.registry, tx, context.now, person_id, group_id)
     )
-    if mentioned := [*islice(accounts, MAX_NAMED)]:
+    if mentioned := [*islice(accounts, MAX_MENTIONS)]:
         yield SummaryItem(
             context.now, Text("{people}, something waits for you.", people=join_and(*mentioned))
         )

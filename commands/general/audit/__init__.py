@@ -6,20 +6,20 @@ from bot.framework.events import EntityMissing
 from bot.framework.feature import Feature, Handler, MessageType, PublicAuditText
 from bot.i18n import Text
 from commands.general.audit import notifications
-from commands.general.audit.commands import Show, Verify
+from commands.general.audit.commands import ShowAuditLog, VerifyAuditLog
 from commands.general.audit.handlers import after_restore
-from commands.general.audit.handlers.show import show, verify
+from commands.general.audit.handlers.show import show_audit_log, verify_audit_log
 from storage import audit
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="record",
     description=Text("the record: what happened, in order, and that nobody rewrote it"),
-    commands=(Handler(Show, show), Handler(Verify, verify)),
-    messages=(MessageType(audit.RESTORED, notifications.message),),
+    commands=(Handler(ShowAuditLog, show_audit_log), Handler(VerifyAuditLog, verify_audit_log)),
+    messages=(MessageType(audit.RESTORED_KIND, notifications.render_restore_notice),),
     audit={
         "record.renewed": PublicAuditText(Text("All fingerprints computed anew")),
-        audit.RESTORED: PublicAuditText(Text("Restored from a copy: later changes are lost")),
+        audit.RESTORED_KIND: PublicAuditText(Text("Restored from a copy: later changes are lost")),
     },
-    listeners={EntityMissing: after_restore.why_missing},
+    listeners={EntityMissing: after_restore.explain_missing_entity},
 )

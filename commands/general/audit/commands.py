@@ -7,7 +7,7 @@ from bot.framework.params import BoolParam, IntParam, TextParam
 from bot.i18n import Text
 
 
-class Show(Command):
+class ShowAuditLog(Command):
     path = "record show"
     title = Text("Record")
     description = Text("See what happened in this group")
@@ -24,7 +24,7 @@ class Show(Command):
     ] = None
 
 
-class Verify(Command):
+class VerifyAuditLog(Command):
     path = "record verify"
     description = Text("Check that the record fits together")
     permission = Permission.OBSERVER

@@ -6,9 +6,9 @@ from bot.frozen import frozen
 
 
 @frozen
-class Damage:
+class AuditLogDamage:
     """The first audit entry that was changed or is missing."""
 
     seq: int
-    text: bool = False
+    is_personal_value: bool = False
     """Whether the entry itself is intact, and only a personal value that is stored with it was changed."""

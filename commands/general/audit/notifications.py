@@ -15,16 +15,19 @@ from storage.polls import polls
 from storage.session import UnitOfWork
 
 
-def message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_restore_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice of what was lost in a restore, and of what members have to do again.
 
     The subject is the group's id and the number of the audit entry, separated by a slash.
     """
     group_id, _, seq = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
-    (entry,) = audit.latest(context.tx, group.id, before=int(seq) + 1, most=1)
+    (entry,) = audit.list_latest(context.tx, group.id, before=int(seq) + 1, limit=1)
     since = datetime.fromisoformat(json.loads(entry.body)["facts"]["since"])
     has_paused = bool(recipients.list_paused(context.tx, group, context.now))
     return MessageContent(
-        views.restored(since, polls.renewed(context.tx, group.id), has_paused=has_paused), group.reader
+        views.render_restore_notice(
+            since, polls.count_renewed_polls(context.tx, group.id), has_paused=has_paused
+        ),
+        group.locale,
     )

@@ -19,58 +19,64 @@ from bot.blocks import (
     Table,
     make_button,
 )
-from bot.i18n import Bold, Code, LazyText, Link, Plural, ShortDateTime, ShortDay, Text, verbatim
+from bot.i18n import Bold, Code, LazyText, Link, Plural, ShortDateTime, ShortDay, Text, verbatim_text
 from bot.models.audit_chain import ValidChain
-from bot.models.audit_export import Fingerprint
+from bot.models.audit_export import AuditCheckpoint
 from bot.models.members import Group
 from bot.rendering.phrases import join_lines
-from commands.general.audit.models import Damage
+from commands.general.audit.models import AuditLogDamage
 from storage.audit import AuditEntry
 
 
-def participant(number: int, name: str) -> LazyText:
+def format_participant(number: int, name: str) -> LazyText:
     """Return a participant's name, or their number if the name is empty because it was erased."""
-    return verbatim(name) if name else Text("Participant {number}", number=number)
+    return verbatim_text(name) if name else Text("Participant {number}", number=number)
 
 
-def entry(seq: int, who: LazyText, what: LazyText, about: LazyText | None, at: datetime) -> Text:
+def format_entry(
+    seq: int, actor: LazyText, action: LazyText, subject: LazyText | None, created_at: datetime
+) -> Text:
     """Format an audit entry as one line."""
     arguments = {
         "number": Bold(Text("{number}", number=seq)),
-        "who": who,
-        "what": what,
-        "at": ShortDateTime(at),
+        "who": actor,
+        "what": action,
+        "at": ShortDateTime(created_at),
     }
-    if about is not None:
-        return Text("{number} {what}: {who}, {subject}, {at}", subject=about, **arguments)
+    if subject is not None:
+        return Text("{number} {what}: {who}, {subject}, {at}", subject=subject, **arguments)
     return Text("{number} {what}: {who}, {at}", **arguments)
 
 
-def entries(group: Group, rows: Sequence[LazyText], about: str, more: int | None) -> tuple[Block, ...]:
+def render_entries(
+    group: Group, rows: Sequence[LazyText], subject: str, next_before: int | None
+) -> tuple[Block, ...]:
     """Render one page of formatted audit entries.
 
     `next_before` is the number of the oldest entry shown, or None if there are no older ones.
     """
     buttons = [make_button(Text("Check"), "record verify", group.id)]
-    if more is not None:
-        subject_filter = {"what": about} if about else {}
+    if next_before is not None:
+        subject_filter = {"what": subject} if subject else {}
         buttons.append(
-            make_button(Text("Older entries"), "record show", group.id, before=str(more), **subject_filter)
+            make_button(
+                Text("Older entries"), "record show", group.id, before=str(next_before), **subject_filter
+            )
         )
     heading = Heading(Text("Record of {group}", group=group.name))
     return heading, Paragraph(join_lines(*rows)), ButtonRow(tuple(buttons))
 
 
-def verified(
-    result: ValidChain | Damage, found: StatusLine | None = None, file: str = ""
+def render_verification(
+    result: ValidChain | AuditLogDamage, search_result: StatusLine | None = None, export_url: str = ""
 ) -> tuple[Block, ...]:
     """Render the result of a verification for a chat.
 
     The server cannot vouch for itself, so the text never claims that nothing was changed. `search_result`
     is the outcome of looking for a hash that the caller gave.
     """
-    if isinstance(result, Damage):
-        if result.text:
+    if isinstance(result, AuditLogDamage):
+        if result.is_personal_value:
             text = Text(
                 "The text of entry {seq} was changed. Tell the people who run Convenor.", seq=result.seq
             )
@@ -79,35 +85,38 @@ def verified(
                 "Entry {seq} was changed, or is missing. Tell the people who run Convenor.", seq=result.seq
             )
         return (StatusLine(Text("Somebody changed the record."), text),)
-    summary = Paragraph(Text("{fit}", fit=Bold(_fit(result))))
-    newest = Footnote(Text("Newest fingerprint: {fingerprint}", fingerprint=Code(_newest(result))))
-    export_note = (Footnote(Text("Check it yourself: {file}", file=file)),) if file else ()
-    return (summary, found, newest) if found else (summary, newest, *export_note)
+    summary = Paragraph(Text("{fit}", fit=Bold(_format_entry_count(result))))
+    newest = Footnote(Text("Newest fingerprint: {fingerprint}", fingerprint=Code(_format_head(result))))
+    export_note = (Footnote(Text("Check it yourself: {file}", file=export_url)),) if export_url else ()
+    return (summary, search_result, newest) if search_result else (summary, newest, *export_note)
 
 
-def _fit(result: ValidChain) -> Plural:
+def _format_entry_count(result: ValidChain) -> Plural:
     return Plural("It has {n} entry.", "All {n} entries fit together.", n=result.count)
 
 
-def _newest(result: ValidChain) -> str:
-    return str(Fingerprint(result.head, result.count))
+def _format_head(result: ValidChain) -> str:
+    return str(AuditCheckpoint(result.head, result.count))
 
 
-NOT_WHOLE = Text("Copy all 64 signs of it: fewer could be forged.")
+INCOMPLETE_HASH = Text("Copy all 64 signs of it: fewer could be forged.")
 
 
-def found(kept: AuditEntry | None, *, whole: bool = True) -> StatusLine:
+def render_hash_search(matching_entry: AuditEntry | None, *, is_complete: bool = True) -> StatusLine:
     """Render whether a hash that somebody kept belongs to an entry. `is_complete` is false for a partial hash."""
-    if kept is not None:
-        headline = Text("That is entry {n} of {day}.", n=kept.seq, day=ShortDay(kept.at))
+    if matching_entry is not None:
+        headline = Text(
+            "That is entry {n} of {day}.", n=matching_entry.seq, day=ShortDay(matching_entry.created_at)
+        )
         return StatusLine(headline, Text("It is still in the record, unchanged."))
     headline = Text("This fingerprint is not in the record.")
     return StatusLine(
-        headline, Text("If you copied all of it, something was rewritten.") if whole else NOT_WHOLE
+        headline,
+        Text("If you copied all of it, something was rewritten.") if is_complete else INCOMPLETE_HASH,
     )
 
 
-def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, ...]:
+def render_restore_notice(since: datetime, poll_count: int, *, has_paused: bool) -> tuple[Block, ...]:
     """Render what was lost and revoked in a restore. `poll_count` counts the polls that need new votes."""
     cause = Text("The server broke.")
     revoked = [
@@ -126,12 +135,12 @@ def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, .
                 )
             )
         )
-    if not polls:
+    if not poll_count:
         return (
             StatusLine(Text("What was done since {since} is lost.", since=ShortDateTime(since)), cause),
             *revoked,
         )
-    vote_again = Plural("Please vote again on {n} poll.", "Please vote again on {n} polls.", n=polls)
+    vote_again = Plural("Please vote again on {n} poll.", "Please vote again on {n} polls.", n=poll_count)
     return (
         StatusLine(Text("Votes since {since} are lost.", since=ShortDateTime(since)), cause),
         Paragraph(vote_again),
@@ -143,11 +152,11 @@ def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, .
 # Web page
 
 
-def page(
-    result: ValidChain | Damage,
+def render_verification_page(
+    result: ValidChain | AuditLogDamage,
     latest: Sequence[tuple[AuditEntry, LazyText, LazyText]],
     group: Group,
-    found: StatusLine | None,
+    search_result: StatusLine | None,
 ) -> tuple[Block, ...]:
     """Render the web page with the verification result, instructions for checking it, and the latest entries.
 
@@ -159,11 +168,11 @@ def page(
     )
     blocks: list[Block] = [
         Heading(Text("Has anybody changed the record?")),
-        _answer(result),
+        _render_verdict(result),
         FieldList(((Text("What it shows"), shows), (Text("What it cannot show"), hides))),
     ]
-    if found is not None:
-        blocks.append(found)
+    if search_result is not None:
+        blocks.append(search_result)
     blocks.append(
         Paragraph(
             Text(
@@ -176,14 +185,14 @@ def page(
         newest = Text(
             "This is the newest fingerprint. Keep it: then nobody can change unseen what is here now."
         )
-        file = Link(Text("record.json"), MessageRef(ChannelRef.for_page(group.address), "record.json"))
+        file = Link(Text("record.json"), MessageRef(ChannelRef.for_page(group.slug), "record.json"))
         instructions = Text(
             "Take {file}, and compare it on your own computer. You need not trust this page:", file=file
         )
         blocks += (
             Heading(Text("Check it yourself")),
             Paragraph(newest),
-            Quote(Text("{fingerprint}", fingerprint=Code(_newest(result)))),
+            Quote(Text("{fingerprint}", fingerprint=Code(_format_head(result)))),
             Paragraph(instructions),
             Quote(Text("{command}", command=Code("convenor verify record.json --seen FINGERPRINT"))),
         )
@@ -194,7 +203,7 @@ def page(
                     Text("Find it in the record"),
                     "record verify",
                     (("fingerprint", ""),),
-                    about=Text("Paste a fingerprint that you kept"),
+                    subject=Text("Paste a fingerprint that you kept"),
                 ),
             )
         )
@@ -203,7 +212,7 @@ def page(
         rows = tuple(
             (
                 Text("{n}", n=audit_entry.seq),
-                Text("{at}", at=ShortDateTime(audit_entry.at)),
+                Text("{at}", at=ShortDateTime(audit_entry.created_at)),
                 Text("{what}: {who}, {subject}", what=action, who=actor, subject=Code(audit_entry.subject)),
             )
             for audit_entry, actor, action in latest
@@ -214,11 +223,11 @@ def page(
     return tuple(blocks)
 
 
-def _answer(result: ValidChain | Damage) -> StatusLine:
-    if isinstance(result, Damage):
+def _render_verdict(result: ValidChain | AuditLogDamage) -> StatusLine:
+    if isinstance(result, AuditLogDamage):
         entry = Bold(Text("Entry {n} does not fit.", n=result.seq))
         text = Text(
             "{entry} Everything before it is as it was. Tell the people who run Convenor.", entry=entry
         )
         return StatusLine(Text("Yes"), text)
-    return StatusLine(Text("Only a fingerprint that you kept can tell."), _fit(result))
+    return StatusLine(Text("Only a fingerprint that you kept can tell."), _format_entry_count(result))

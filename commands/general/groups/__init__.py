@@ -21,28 +21,47 @@ feature = Feature[UnitOfWork](
     name="group",
     description=Text("groups: start one, its channels and settings"),
     commands=(
-        Handler(commands.Manage, manage.manage),
-        Handler(commands.Create, create.create, customize_form=create.window),
-        Handler(commands.Show, show_and_close.show),
-        Handler(commands.List, show_and_close.show_list),
-        Handler(commands.Set, settings.set_settings, customize_form=settings.window),
-        Handler(commands.Home, channels.home, customize_form=channels.window),
-        Handler(commands.Allow, mailing_lists.allow),
-        Handler(commands.Resend, channels.resend),
-        Handler(commands.Close, show_and_close.close, possible=permissions.may_close),
+        Handler(commands.ManageGroup, manage.show_manage_menu),
+        Handler(commands.CreateGroup, create.create_group, customize_form=create.customize_create_form),
+        Handler(commands.ShowGroup, show_and_close.show_group),
+        Handler(commands.ListGroups, show_and_close.list_groups),
+        Handler(
+            commands.UpdateGroupSettings,
+            settings.update_group_settings,
+            customize_form=settings.customize_settings_form,
+        ),
+        Handler(
+            commands.ManageChannels, channels.manage_channels, customize_form=channels.customize_channel_form
+        ),
+        Handler(commands.AllowMailingList, mailing_lists.allow_mailing_list),
+        Handler(commands.ResendFailedMessages, channels.resend_failed_messages),
+        Handler(
+            commands.CloseGroup, show_and_close.close_group, precondition=permissions.require_can_close_group
+        ),
     ),
-    entities=(Lookup(commands.HOME, lookup.find, lookup.suggest, lookup.typed_name),),
+    entities=(
+        Lookup(
+            commands.CHANNEL_ENTITY,
+            lookup.get_channel,
+            lookup.suggest_channels,
+            lookup.format_channel_argument,
+        ),
+    ),
     messages=(
-        MessageType(notifications.FREED, notifications.freed_post),
-        MessageType(notifications.ASKS, notifications.question, on_lists=True),
-        MessageType(notifications.PUBLIC, notifications.public_post),
-        MessageType(notifications.CLOSED, notifications.closing_post),
+        MessageType(notifications.CHANNEL_FREED_MESSAGE, notifications.render_channel_freed),
+        MessageType(
+            notifications.LIST_CONSENT_MESSAGE,
+            notifications.render_list_consent_request,
+            to_mailing_lists=True,
+        ),
+        MessageType(notifications.VISIBILITY_MESSAGE, notifications.render_visibility_notice),
+        MessageType(notifications.GROUP_CLOSED_MESSAGE, notifications.render_group_closed),
     ),
     hooks=(
         hooks.inbox(
-            notifications.away,
-            notifications.needs,
-            precheck=(dead_letters.IN_OWN_HOMES, outages.IN_OWN_GROUPS),
+            notifications.list_platform_outages,
+            notifications.list_delivery_failures,
+            precheck=(dead_letters.INBOX_QUERY, outages.INBOX_QUERY),
         ),
         hooks.permission_grant(permissions.can_free_channel),
     ),

@@ -32,39 +32,39 @@ from bot.models.auth import AuthLevel
 from bot.models.charter_values import QuorumRule
 from bot.models.members import JoinPolicy, SpeakerOrder
 from bot.parse import preferences, quorum
-from bot.parse.member_lists import without_passwords
+from bot.parse.member_lists import remove_passwords
 
 # Text lengths are in characters.
-NAME = 80
-ABOUT = 500
-STAKEHOLDER = 60
-ADDRESS = 40
-QUESTION = 300
-PASTED = 64_000
+MAX_NAME_LENGTH = 80
+MAX_DESCRIPTION_LENGTH = 500
+MAX_STAKEHOLDER_LENGTH = 60
+MAX_ADDRESS_LENGTH = 40
+MAX_QUESTION_LENGTH = 300
+MAX_INVITEES_LENGTH = 64_000
 """The length of a pasted list of people to invite."""
-STAKEHOLDERS = 20
+MAX_STAKEHOLDERS = 20
 
-HOME = "home"
+CHANNEL_ENTITY = "home"
 """The entity kind of a group's channel."""
 
-WHAT_FOR = Text("What is the group for?")
+DESCRIPTION_LABEL = Text("What is the group for?")
 CITY_HINT = Text("For example Nairobi. Deadlines follow its clock.")
-_ZONE = Text("time zone, such as Nairobi")
-_public = BoolParam(description=Text("can everybody on the web read what it decides?"))
-_language = preferences.language(Text("language of the group's messages"))
+_TIMEZONE_DESCRIPTION = Text("time zone, such as Nairobi")
+_PUBLIC_PARAM = BoolParam(description=Text("can everybody on the web read what it decides?"))
+_LANGUAGE_PARAM = preferences.make_language_param(Text("language of the group's messages"))
 
 
-class Manage(Command):
+class ManageGroup(Command):
     path = "manage"
     description = Text("Manage the group, or start one here")
     permission = Permission.ANYONE
-    scope = Scope.MAYBE
+    scope = Scope.OPTIONAL
     read_only = True
     example = "/manage"
     entry_points = (Slash("manage"),)
 
 
-class Rules(StrEnum):
+class RulesPreset(StrEnum):
     """The built-in charters that a new group can start with."""
 
     MAJORITY = "majority"
@@ -72,7 +72,7 @@ class Rules(StrEnum):
     BALANCED = "balanced"
 
 
-class Create(Command):
+class CreateGroup(Command):
     path = "group create"
     description = Text("Start a group in this channel")
     title = Text("Set up this channel")
@@ -83,25 +83,28 @@ class Create(Command):
     name: Annotated[
         str,
         TextParam(
-            description=Text("name of the group"), label=Text("Name of the group"), max_length=NAME, bare=True
+            description=Text("name of the group"),
+            label=Text("Name of the group"),
+            max_length=MAX_NAME_LENGTH,
+            bare=True,
         ),
     ]
     rules: Annotated[
-        Rules | None,
+        RulesPreset | None,
         ChoiceParam(
             description=Text("how it decides"),
             label=Text("How do you decide?"),
             hint=Text("You can change this later."),
-            choices=Rules,
+            choices=RulesPreset,
             labels=(
-                (Rules.MAJORITY, Text("Simple majority")),
-                (Rules.CONSENT, Text("Consent")),
-                (Rules.BALANCED, Text("Balanced between stakeholder groups")),
+                (RulesPreset.MAJORITY, Text("Simple majority")),
+                (RulesPreset.CONSENT, Text("Consent")),
+                (RulesPreset.BALANCED, Text("Balanced between stakeholder groups")),
             ),
             notes=(
-                (Rules.MAJORITY, Text("More yes than no. Good for most questions.")),
-                (Rules.CONSENT, Text("It passes unless somebody objects and says why.")),
-                (Rules.BALANCED, Text("Each stakeholder group that votes needs a majority.")),
+                (RulesPreset.MAJORITY, Text("More yes than no. Good for most questions.")),
+                (RulesPreset.CONSENT, Text("It passes unless somebody objects and says why.")),
+                (RulesPreset.BALANCED, Text("Each stakeholder group that votes needs a majority.")),
             ),
         ),
     ] = None
@@ -109,31 +112,34 @@ class Create(Command):
         tuple[str, ...],
         ListParam(
             description=Text("stakeholder groups, separated by |, or roles: @delegates"),
-            max_items=STAKEHOLDERS,
-            max_length=2 * STAKEHOLDER + 3,
-            roles=True,
+            max_items=MAX_STAKEHOLDERS,
+            max_length=2 * MAX_STAKEHOLDER_LENGTH + 3,
+            allow_user_groups=True,
         ),
     ] = ()
-    turnout: Annotated[QuorumRule | None, quorum.PARAMETER] = None
-    language: Annotated[str, _language] = ""
-    zone: Annotated[str, preferences.zone(_ZONE, Text("City"))] = ""
-    public: Annotated[bool, _public] = False
+    turnout: Annotated[QuorumRule | None, quorum.QUORUM_PARAM] = None
+    language: Annotated[str, _LANGUAGE_PARAM] = ""
+    zone: Annotated[str, preferences.make_timezone_param(_TIMEZONE_DESCRIPTION, Text("City"))] = ""
+    public: Annotated[bool, _PUBLIC_PARAM] = False
     channel: Annotated[
         str, TextParam(description=Text("where it meets, if not here"), max_length=100, hidden=True)
     ] = ""
     about_: Annotated[
-        str, LongTextParam(description=Text("what the group is for"), max_length=ABOUT, hidden=True)
+        str,
+        LongTextParam(
+            description=Text("what the group is for"), max_length=MAX_DESCRIPTION_LENGTH, hidden=True
+        ),
     ] = ""
     ask: Annotated[
-        str, TextParam(description=Text("the first question"), max_length=QUESTION, hidden=True)
+        str, TextParam(description=Text("the first question"), max_length=MAX_QUESTION_LENGTH, hidden=True)
     ] = ""
     people: Annotated[
         str,
         LongTextParam(
             description=Text("who is invited, one per line"),
-            max_length=PASTED,
+            max_length=MAX_INVITEES_LENGTH,
             hidden=True,
-            stored=without_passwords,
+            redact=remove_passwords,
         ),
     ] = ""
     send: Annotated[
@@ -141,7 +147,7 @@ class Create(Command):
     ] = False
 
 
-class Show(Command):
+class ShowGroup(Command):
     path = "group show"
     description = Text("See what this group is and does")
     permission = Permission.ANYONE
@@ -150,7 +156,7 @@ class Show(Command):
     entry_points = (Page("/"),)
 
 
-class List(Command):
+class ListGroups(Command):
     path = "group list"
     title = Text("All groups")
     description = Text("See your groups, and public ones")
@@ -163,7 +169,7 @@ class List(Command):
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
-class Set(Command):
+class UpdateGroupSettings(Command):
     path = "group set"
     aliases = ("manage reminders", "manage settings")
     title = Text("Settings of the group")
@@ -172,17 +178,19 @@ class Set(Command):
     example = "/group set zone:Paris joining:approved"
     form = FormSpec(Text("Save"), ("name", "language", "zone", "stakeholders", "places"))
     entry_points = (MenuItem(Menu.MANAGE),)
-    name: Annotated[str, TextParam(description=Text("new name"), label=Text("Name"), max_length=NAME)] = ""
-    language: Annotated[str, _language] = ""
-    zone: Annotated[str, preferences.zone(_ZONE)] = ""
+    name: Annotated[
+        str, TextParam(description=Text("new name"), label=Text("Name"), max_length=MAX_NAME_LENGTH)
+    ] = ""
+    language: Annotated[str, _LANGUAGE_PARAM] = ""
+    zone: Annotated[str, preferences.make_timezone_param(_TIMEZONE_DESCRIPTION)] = ""
     stakeholders: Annotated[
         tuple[str, ...],
         ListParam(
             description=Text("all stakeholder groups, separated by |, and “old > new” to rename one"),
             label=Text("Stakeholder groups"),
             hint=Text("One per line."),
-            max_items=STAKEHOLDERS,
-            max_length=2 * STAKEHOLDER + 3,
+            max_items=MAX_STAKEHOLDERS,
+            max_length=2 * MAX_STAKEHOLDER_LENGTH + 3,
         ),
     ] = ()
     places: Annotated[
@@ -201,7 +209,7 @@ class Set(Command):
             choices=SpeakerOrder,
             labels=(
                 (SpeakerOrder.FAIR, Text("fair order")),
-                (SpeakerOrder.ASKED, Text("order of asking")),
+                (SpeakerOrder.FIRST_COME, Text("order of asking")),
             ),
         ),
     ] = None
@@ -224,27 +232,37 @@ class Set(Command):
         ),
     ] = None
     about_: Annotated[
-        str, LongTextParam(description=Text("what the group is for"), label=WHAT_FOR, max_length=ABOUT)
+        str,
+        LongTextParam(
+            description=Text("what the group is for"),
+            label=DESCRIPTION_LABEL,
+            max_length=MAX_DESCRIPTION_LENGTH,
+        ),
     ] = ""
-    public: Annotated[bool | None, _public] = None
+    public: Annotated[bool | None, _PUBLIC_PARAM] = None
     address: Annotated[
         str,
-        TextParam(description=Text("address of its public page"), label=Text("Address"), max_length=ADDRESS),
+        TextParam(
+            description=Text("address of its public page"),
+            label=Text("Address"),
+            max_length=MAX_ADDRESS_LENGTH,
+        ),
     ] = ""
     part_of: Annotated[str, TextParam(description=Text("the larger group, or none"), max_length=200)] = ""
     until: Annotated[
-        datetime | None, DateTimeParam(description=Text("when the mandate ends"), day=True, needs_name=True)
+        datetime | None,
+        DateTimeParam(description=Text("when the mandate ends"), date_only=True, needs_name=True),
     ] = None
 
 
-class Change(StrEnum):
+class ChannelChange(StrEnum):
     """A change to a group's list of channels."""
 
     ADD = "add"
     REMOVE = "remove"
 
 
-class Home(Command):
+class ManageChannels(Command):
     path = "group home"
     aliases = ("manage channels",)
     title = Text("Channels")
@@ -253,22 +271,27 @@ class Home(Command):
     example = "/group home add"
     entry_points = (MenuItem(Menu.MANAGE),)
     change: Annotated[
-        Change | None,
+        ChannelChange | None,
         ChoiceParam(
             description=Text("add this channel, or remove one"),
-            choices=Change,
-            labels=((Change.ADD, Text("add this channel")), (Change.REMOVE, Text("remove a channel"))),
+            choices=ChannelChange,
+            labels=(
+                (ChannelChange.ADD, Text("add this channel")),
+                (ChannelChange.REMOVE, Text("remove a channel")),
+            ),
         ),
     ] = None
     home: Annotated[
         ChannelRef | None,
         EntityParam(
-            HOME, description=Text("which channel to remove, or the address of a mailing list"), bare=True
+            CHANNEL_ENTITY,
+            description=Text("which channel to remove, or the address of a mailing list"),
+            bare=True,
         ),
     ] = None
 
 
-class Allow(Command):
+class AllowMailingList(Command):
     path = "group allow"
     min_auth = AuthLevel.LINK
     description = Text("Let a group post on a mailing list")
@@ -282,14 +305,14 @@ class Allow(Command):
     ]
 
 
-class Resend(Command):
+class ResendFailedMessages(Command):
     path = "group resend"
     description = Text("Post again what could not be posted")
     permission = Permission.COORDINATOR
     example = "/group resend"
 
 
-class Close(Command):
+class CloseGroup(Command):
     path = "group close"
     aliases = ("manage close",)
     description = Text("Close the group for good")

@@ -8,9 +8,9 @@ from typing import Final
 from bot.addresses import ChannelRef
 from bot.blocks import Button, Paragraph, make_button
 from bot.framework.context import CommandContext, MessageContext
-from bot.framework.delivery_status import can_be_posted_again, explain
+from bot.framework.delivery_status import can_be_posted_again, explain_delivery_failure
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Code, Text, verbatim
+from bot.i18n import Bold, Code, Text, verbatim_text
 from bot.models.interactions import MessageContent
 from bot.rendering.phrases import join_lines
 from commands.general.groups import views
@@ -22,20 +22,20 @@ from storage.groups import groups, mailing_lists
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-FREED = "group freed"
+CHANNEL_FREED_MESSAGE = "group freed"
 """The notice that an administrator freed a channel. Its subject is "group id/audit entry number"."""
 
-ASKS: Final = "mailing list asked"
+LIST_CONSENT_MESSAGE: Final = "mailing list asked"
 """The email that asks a mailing list for consent. Its subject is the list's address."""
 
-PUBLIC = "group public"
+VISIBILITY_MESSAGE = "group public"
 """The notice that a group becomes public or private. Its subject is the group's key."""
 
-CLOSED = "group closed"
+GROUP_CLOSED_MESSAGE = "group closed"
 """The notice that a group was closed. Its subject is "group id/audit entry number"."""
 
 
-def freed_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_channel_freed(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice that an administrator removed this channel from its group."""
     group_id, _, entry_number = context.subject.partition("/")
     group = people.get_group(context.tx, int(group_id))
@@ -45,21 +45,21 @@ def freed_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
         group=group.name,
         name=Bold(name),
     )
-    return MessageContent((Paragraph(text),), group.reader)
+    return MessageContent((Paragraph(text),), group.locale)
 
 
-def question(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_list_consent_request(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the email that asks a mailing list whether a group may post there.
 
     Returns:
         None if the request no longer exists or the web adapter is not running.
     """
-    request, web = mailing_lists.at_address(context.tx, context.subject), context.registry.web
+    request, web = mailing_lists.find_by_address(context.tx, context.subject), context.registry.web
     if request is None or web is None:
         return None
     group, requester = (
         people.get_group(context.tx, request.group_id),
-        memberships.find_by_number(context.tx, request.group_id, request.by),
+        memberships.find_by_number(context.tx, request.group_id, request.requested_by),
     )
     # The subject is fixed. Untrusted text appears only in the body, in quotes.
     subject = Text("May a group post here?")
@@ -81,63 +81,66 @@ def question(context: MessageContext[UnitOfWork]) -> MessageContent | None:
             Paragraph(chat_instruction),
             Paragraph(expiry),
         ),
-        group.reader,
-        push=subject,
+        group.locale,
+        notification_text=subject,
     )
 
 
-def public_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_visibility_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice that the group will have a public page, or no longer has one."""
-    group = groups.by_key(context.tx, context.subject)
+    group = groups.find_by_key(context.tx, context.subject)
     if group is None:
         return None
     since = group.public_from
     text = Text("This group has no public page now.") if since is None else views.format_public_notice(since)
-    return MessageContent((Paragraph(text),), group.reader)
+    return MessageContent((Paragraph(text),), group.locale)
 
 
-def closing_post(context: MessageContext[UnitOfWork]) -> MessageContent:
+def render_group_closed(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render the last message in the channels of a closed group, with the reason if one was given."""
     group_id, entry_number = map(int, context.subject.split("/"))
     group, reason = (
         people.get_group(context.tx, group_id),
         find_personal_value(context.tx, group_id, entry_number, "reason"),
     )
-    reason_blocks = (Paragraph(verbatim(reason)),) if reason else ()
-    return MessageContent((Paragraph(views.format_closed_notice(group)), *reason_blocks), group.reader)
+    reason_blocks = (Paragraph(verbatim_text(reason)),) if reason else ()
+    return MessageContent((Paragraph(views.format_closed_notice(group)), *reason_blocks), group.locale)
 
 
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_delivery_failures(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each channel with undelivered messages, in the groups that the caller coordinates."""
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return
-    for group in groups.list_for_person(ctx.tx, ctx.person.id):
-        if not group.coordinates:
+    for group in groups.list_for_person(ctx.tx, ctx.person_id.id):
+        if not group.is_coordinator:
             continue
         resend_button = make_button(Text("Post again"), "group resend", group.id)
-        for address, is_dead_letter, failure in dead_letters.in_homes(ctx.tx, group.id):
+        for address, is_dead_letter, failure in dead_letters.list_channel_failures(ctx.tx, group.id):
             channel = ChannelRef.parse(address)
             is_removable = (
-                failure in dead_letters.LOST and len(groups.list_channel_addresses(ctx.tx, group.id)) > 1
+                failure in dead_letters.CHANNEL_LOST_FAILURES
+                and len(groups.list_channel_addresses(ctx.tx, group.id)) > 1
             )
             buttons = (
                 *((_make_remove_button(group.id, channel),) if is_removable else ()),
-                *((resend_button,) if can_be_posted_again(failure, is_given_up=is_dead_letter) else ()),
+                *((resend_button,) if can_be_posted_again(failure, is_dead_letter=is_dead_letter) else ()),
             )
-            text = explain(failure, channel, ctx.tx.capabilities, is_given_up=is_dead_letter)
+            text = explain_delivery_failure(
+                failure, channel, ctx.tx.capabilities, is_dead_letter=is_dead_letter
+            )
             yield InboxItem(
-                text, buttons, trouble=True, page=make_button(Text("Manage group"), "manage", group.id)
+                text, buttons, is_problem=True, page=make_button(Text("Manage group"), "manage", group.id)
             )
 
 
-def away(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_platform_outages(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each platform that is down and is used by a group that the caller coordinates."""
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return
-    for outage in outages.of_coordinator(ctx.tx, ctx.person.id):
+    for outage in outages.list_for_coordinator(ctx.tx, ctx.person_id.id):
         problem = Bold(Text("{platform} does not answer.", platform=outage.platform))
         text = Text("{problem} What I post there comes later.", problem=problem)
-        yield InboxItem(text, trouble=True, at_once=False, page=None)
+        yield InboxItem(text, is_problem=True, notify_immediately=False, page=None)
 
 
 def _make_remove_button(group_id: int, channel: ChannelRef) -> Button:

@@ -13,25 +13,25 @@ from storage.polls import polls
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-SHOWN = 5
+MAX_NAMED_POLLS = 5
 """Open polls, and scheduled polls, that the error about unfinished polls names."""
 
 
-def check_channel(ctx: CommandContext[UnitOfWork]) -> None:
+def require_usable_channel(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the bot can post in the request's channel and see who leaves it.
 
     Raises:
         CommandError: The bot cannot see the channel's members, or the channel is a forum.
     """
-    if permission := ctx.request.known.needs_to_see:
+    if permission := ctx.request.platform_info.missing_view_permission:
         raise CommandError(
             Text("I cannot see who is in this channel. Allow me: {permission}.", permission=permission)
         )
-    if ctx.request.known.takes_no_messages and not ctx.request.channel.thread:
+    if ctx.request.platform_info.is_forum and not ctx.request.channel.thread:
         raise CommandError(Text("A forum takes no messages of its own. Type this in a post of the forum."))
 
 
-def may_close(ctx: CommandContext[UnitOfWork]) -> None:
+def require_can_close_group(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller may close the group now.
 
     Raises:
@@ -42,10 +42,10 @@ def may_close(ctx: CommandContext[UnitOfWork]) -> None:
     unfinished = [
         poll
         for status in (PollStatus.OPEN, PollStatus.SCHEDULED)
-        for poll in polls.list_polls(ctx.tx, group.id, status, None, SHOWN)
+        for poll in polls.list_polls(ctx.tx, group.id, status, None, MAX_NAMED_POLLS)
     ]
     if unfinished:
-        names = join_and(*(Code(poll.short) for poll in unfinished))
+        names = join_and(*(Code(poll.short_id) for poll in unfinished))
         raise CommandError(
             Text("These polls are not over: {polls}. Close or cancel them first.", polls=names),
             buttons=(make_button(Text("Show polls"), "poll list", group.id),),
@@ -65,4 +65,4 @@ def can_free_channel(ctx: CommandContext[UnitOfWork], path: str) -> bool:
 
     This lets an administrator remove a channel from a group that they do not coordinate.
     """
-    return path == commands.Home.path and ctx.request.known.administrator
+    return path == commands.ManageChannels.path and ctx.request.platform_info.is_admin

@@ -12,32 +12,35 @@ from bot.i18n import Code, LazyText, Plural, Text
 from bot.i18n.input_words import keyword_set
 from storage.groups.groups import StakeholderGroup
 
-_NONE: Final = keyword_set("none no")
+_NONE_KEYWORDS: Final = keyword_set("none no")
 """Input that means an empty list."""
 
 
 @frozen
-class Placed:
+class PlannedStakeholder:
     """A stakeholder group as it will be after a change."""
 
-    old: StakeholderGroup | None
+    existing: StakeholderGroup | None
     """The stored stakeholder group, or None if it is new."""
     name: str
 
 
 @frozen
-class Plan:
+class StakeholderPlan:
     """The changes that a new list of stakeholder groups implies, and any validation errors."""
 
-    placed: tuple[Placed, ...]
+    stakeholders: tuple[PlannedStakeholder, ...]
     """The stakeholder groups after the change, in order."""
-    dropped: tuple[StakeholderGroup, ...]
-    faults: tuple[LazyText, ...]
+    removed: tuple[StakeholderGroup, ...]
+    errors: tuple[LazyText, ...]
 
 
-def plan(
-    standing: Sequence[StakeholderGroup], wanted: Sequence[str], fold: Callable[[str], str], most: int
-) -> Plan:
+def plan_stakeholder_changes(
+    current: Sequence[StakeholderGroup],
+    wanted: Sequence[str],
+    normalize: Callable[[str], str],
+    max_length: int,
+) -> StakeholderPlan:
     """Compare a new list of stakeholder groups with the current one.
 
     Removing a stakeholder group that has members is an error, so that nobody loses their membership.
@@ -48,33 +51,42 @@ def plan(
         normalize: Makes names comparable.
         max_length: The longest allowed name, in characters.
     """
-    if len(wanted) == 1 and fold(wanted[0]) in _NONE:
+    if len(wanted) == 1 and normalize(wanted[0]) in _NONE_KEYWORDS:
         wanted = ()
-    by_name = {stakeholder.folded: stakeholder for stakeholder in standing}
-    planned: dict[str, Placed] = {}
+    by_name = {stakeholder.normalized_name: stakeholder for stakeholder in current}
+    planned: dict[str, PlannedStakeholder] = {}
     errors: list[LazyText] = []
     for item in wanted:
         before, arrow, after = (part.strip() for part in item.partition(">"))
-        name, existing = after if arrow else before, by_name.get(fold(before))
-        if error := _unfit(item, name if fold(name) else "", existing, by_name.get(fold(name)), most):
+        name, existing = after if arrow else before, by_name.get(normalize(before))
+        if error := _validate_item(
+            item, name if normalize(name) else "", existing, by_name.get(normalize(name)), max_length
+        ):
             errors.append(error)
-        elif fold(name) in planned:
+        elif normalize(name) in planned:
             errors.append(Text("“{name}” is in the list twice.", name=name))
         else:
-            planned[fold(name)] = Placed(existing, name)
-    kept_ids = {stakeholder.old.id for stakeholder in planned.values() if stakeholder.old}
+            planned[normalize(name)] = PlannedStakeholder(existing, name)
+    kept_ids = {stakeholder.existing.id for stakeholder in planned.values() if stakeholder.existing}
     removed = tuple(
-        stakeholder for stakeholder in standing if not stakeholder.closed and stakeholder.id not in kept_ids
+        stakeholder for stakeholder in current if not stakeholder.closed and stakeholder.id not in kept_ids
     )
-    return Plan(
+    return StakeholderPlan(
         tuple(planned.values()),
         removed,
-        tuple(errors or (_occupied(stakeholder) for stakeholder in removed if stakeholder.seats)),
+        tuple(
+            errors
+            or (_format_has_members_error(stakeholder) for stakeholder in removed if stakeholder.member_count)
+        ),
     )
 
 
-def _unfit(
-    item: str, name: str, old: StakeholderGroup | None, taken: StakeholderGroup | None, most: int
+def _validate_item(
+    item: str,
+    name: str,
+    existing: StakeholderGroup | None,
+    same_name: StakeholderGroup | None,
+    max_length: int,
 ) -> Text | None:
     """Return the error for an item of the list, or None if it is valid.
 
@@ -83,26 +95,26 @@ def _unfit(
     if not name or ">" in name:
         example = Code(Text("old name > new name"))
         return Text("“{item}” is no name. To rename one write {example}.", item=item, example=example)
-    if len(name) > most:
-        return Text("“{name}” is too long: at most {most} characters.", name=name, most=most)
-    if ">" in item and old is None:
+    if len(name) > max_length:
+        return Text("“{name}” is too long: at most {most} characters.", name=name, most=max_length)
+    if ">" in item and existing is None:
         return Text("There is no stakeholder group “{name}” to rename.", name=item.partition(">")[0].strip())
-    if taken is not None and taken != old:
-        return Text("There is a stakeholder group “{name}” already.", name=taken.name)
+    if same_name is not None and same_name != existing:
+        return Text("There is a stakeholder group “{name}” already.", name=same_name.name)
     return None
 
 
-def _occupied(standing: StakeholderGroup) -> LazyText:
+def _format_has_members_error(stakeholder: StakeholderGroup) -> LazyText:
     return Plural(
         "{n} person sits for “{name}”: keep it in the list, or rename it with {rename}.",
         "{n} people sit for “{name}”: keep it in the list, or rename it with {rename}.",
-        n=standing.seats,
-        name=standing.name,
-        rename=Code(Text("{old} > new name", old=standing.name)),
+        n=stakeholder.member_count,
+        name=stakeholder.name,
+        rename=Code(Text("{old} > new name", old=stakeholder.name)),
     )
 
 
-_RESERVED = frozenset(
+_RESERVED_ADDRESSES = frozenset(
     (
         "api",
         "in",
@@ -124,10 +136,10 @@ _RESERVED = frozenset(
         "convenor",
     )
 )
-_ADDRESS = r"[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])"
+_ADDRESS_PATTERN = r"[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])"
 
 
-def address_of(name: str) -> str:
+def make_page_address(name: str) -> str:
     """Derive a URL slug from a group's name, such as "harmattan-wg" from "Harmattan WG"."""
     decomposed = unicodedata.normalize("NFKD", name.casefold())
     letters = "".join(
@@ -138,6 +150,6 @@ def address_of(name: str) -> str:
     return "-".join(letters.split())[:40].strip("-")
 
 
-def is_address(typed: str) -> bool:
+def is_valid_page_address(text: str) -> bool:
     """Return whether a text is a well-formed slug for a group's page and is not a reserved URL path."""
-    return re.fullmatch(_ADDRESS, typed) is not None and typed not in _RESERVED
+    return re.fullmatch(_ADDRESS_PATTERN, text) is not None and text not in _RESERVED_ADDRESSES

@@ -21,52 +21,55 @@ from bot.blocks import (
 )
 from bot.framework.buttons import make_inverse_buttons
 from bot.frozen import frozen
-from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_and, verbatim
+from bot.i18n import Bold, LazyText, Plural, ShortDay, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_name
 from bot.models.charters import Charter
 from bot.models.interactions import PlatformInfo, Reply
 from bot.models.members import Group, GroupStatus
-from bot.rendering.phrases import join_lines, rules_name, with_badge
-from bot.rendering.role_labels import seat_words
+from bot.rendering.phrases import format_charter_title, join_lines, with_badge
+from bot.rendering.role_labels import format_membership
 from storage.groups.groups import JoinedGroup
 
-MOST_GROUPS = 25
+MAX_LISTED_GROUPS = 25
 """The most options that a select menu can have on Discord."""
 
 
-def created(group: Group, known: PlatformInfo, people: int | None) -> Reply:
+def render_group_created(group: Group, platform_info: PlatformInfo, voter_count: int | None) -> Reply:
     """Render the reply to creating a group.
 
     `voter_count` is the number of eligible voters if membership follows platform roles, and otherwise None.
     """
-    ready, group_payload = Bold(Text("{group} is ready.", group=group.name)), group.mark
-    timezone, language = TimezoneCity(group.zone), get_native_name(group.language)
+    ready, group_payload = Bold(Text("{group} is ready.", group=group.name)), group.button_payload
+    timezone, language = TimezoneCity(group.timezone), get_native_name(group.language)
     buttons = (
         Button(Text("Ask a first question"), "poll open", group_payload, ButtonStyle.PRIMARY),
         Button(Text("Add people"), "member add", group_payload),
         *make_inverse_buttons("group close", *group_payload),
     )
     summary: LazyText = Text("{ready} Everybody here can join now.", ready=ready)
-    if people is not None:
+    if voter_count is not None:
         summary = Plural(
-            "{ready} {n} person can vote.", "{ready} {n} people can vote.", ready=ready, n=people
+            "{ready} {n} person can vote.", "{ready} {n} people can vote.", ready=ready, n=voter_count
         )
     return Reply(
         (
             Paragraph(summary),
             Paragraph(Text("Time zone: {zone}. Language: {language}.", zone=timezone, language=language)),
-            *not_allowed_here(known),
+            *render_missing_permissions(platform_info),
             ButtonRow(buttons),
         )
     )
 
 
-def not_allowed_here(known: PlatformInfo) -> tuple[Block, ...]:
+def render_missing_permissions(platform_info: PlatformInfo) -> tuple[Block, ...]:
     """Render a warning if the bot cannot post or pin messages in the channel."""
-    if known.lacks:
-        text = Text("I cannot write in this channel yet. Allow me: {permissions}.", permissions=known.lacks)
+    if platform_info.missing_post_permission:
+        text = Text(
+            "I cannot write in this channel yet. Allow me: {permissions}.",
+            permissions=platform_info.missing_post_permission,
+        )
         return (Paragraph(text),)
-    if not known.may_pin:
+    if not platform_info.can_pin:
         return (Paragraph(Text("To pin the card of the group, allow Convenor to pin messages.")),)
     return ()
 
@@ -74,108 +77,118 @@ def not_allowed_here(known: PlatformInfo) -> tuple[Block, ...]:
 # One group
 
 
-def group(shown: Group, about: str, facts: Sequence[LazyText], *, joins: bool) -> Reply:
+def render_group(
+    group: Group, description: str, summary_lines: Sequence[LazyText], *, can_join: bool
+) -> Reply:
     """Render the overview of a group, for members and non-members.
 
     `summary_lines` say how the group decides and what is open. They are omitted for a closed group.
     """
-    blocks: list[Block] = [Heading(verbatim(shown.name))]
-    if about:
-        blocks.append(Paragraph(verbatim(about)))
-    if shown.stage is GroupStatus.CLOSED:
+    blocks: list[Block] = [Heading(verbatim_text(group.name))]
+    if description:
+        blocks.append(Paragraph(verbatim_text(description)))
+    if group.status is GroupStatus.CLOSED:
         blocks.append(StatusLine(Text("Closed."), Text("Its record can still be read.")))
     else:
-        blocks += map(Paragraph, facts)
-        if joins:
-            blocks.append(ButtonRow((make_button(Text("Join"), "member join", shown.id),)))
+        blocks += map(Paragraph, summary_lines)
+        if can_join:
+            blocks.append(ButtonRow((make_button(Text("Join"), "member join", group.id),)))
     work_buttons = (
-        make_button(Text("Show polls"), "poll list", shown.id),
-        make_button(Text("Show actions"), "action list", shown.id),
-        make_button(Text("Decisions"), "decision list", shown.id),
-        make_button(Text("Who facilitates"), "rota next", shown.id),
+        make_button(Text("Show polls"), "poll list", group.id),
+        make_button(Text("Show actions"), "action list", group.id),
+        make_button(Text("Decisions"), "decision list", group.id),
+        make_button(Text("Who facilitates"), "rota next", group.id),
     )
     other_buttons = (
-        make_button(Text("Members"), "member list", shown.id),
-        make_button(Text("How we decide"), "group charter", shown.id),
-        make_button(Text("Balance"), "report balance", shown.id),
+        make_button(Text("Members"), "member list", group.id),
+        make_button(Text("How we decide"), "group charter", group.id),
+        make_button(Text("Balance"), "report balance", group.id),
         Button(Text("All groups"), "group list"),
     )
     return Reply((*blocks, ButtonRow(work_buttons), ButtonRow(other_buttons)))
 
 
-def unchecked(about: str) -> LazyText:
+def format_unverified(text: str) -> LazyText:
     """Mark a group's name or description as unverified, since any group can call itself "Board of ICANN"."""
-    return with_badge(about, Text("name chosen by the group"))
+    return with_badge(text, Text("name chosen by the group"))
 
 
-def decides(members: int, rules: Charter) -> LazyText:
+def format_decision_method(member_count: int, charter: Charter) -> LazyText:
     """Return a sentence such as "12 members decide by simple majority"."""
-    match rules.preset:
+    match charter.preset:
         case "majority":
             return Plural(
-                "{n} member decides by simple majority.", "{n} members decide by simple majority.", n=members
+                "{n} member decides by simple majority.",
+                "{n} members decide by simple majority.",
+                n=member_count,
             )
         case "consent":
-            return Plural("{n} member decides by consent.", "{n} members decide by consent.", n=members)
+            return Plural("{n} member decides by consent.", "{n} members decide by consent.", n=member_count)
         case "balanced":
             return Plural(
                 "{n} member decides, with a majority in each stakeholder group.",
                 "{n} members decide, with a majority in each stakeholder group.",
-                n=members,
+                n=member_count,
             )
         case _:
             return Plural(
                 "{n} member decides by the rules “{rules}”.",
                 "{n} members decide by the rules “{rules}”.",
-                n=members,
-                rules=rules_name(rules),
+                n=member_count,
+                rules=format_charter_title(charter),
             )
 
 
 # All groups
 
 
-def groups(mine: Sequence[JoinedGroup], public: Sequence[Group]) -> tuple[Block, ...]:
+def render_group_list(own_groups: Sequence[JoinedGroup], public_groups: Sequence[Group]) -> tuple[Block, ...]:
     """Render the caller's groups and one page of public groups, with a menu to open them."""
     blocks: list[Block] = []
-    if mine:
-        rows = tuple((verbatim(group.name), _place(group)) for group in mine[:MOST_GROUPS])
+    if own_groups:
+        rows = tuple(
+            (verbatim_text(group.name), _format_own_status(group)) for group in own_groups[:MAX_LISTED_GROUPS]
+        )
         blocks += [Heading(Text("Your groups")), FieldList(rows)]
     else:
         blocks.append(Paragraph(Text("You are in no group yet.")))
-    if public:
-        label, names = Bold(Text("Public groups here:")), join_and(*(group.name for group in public))
+    if public_groups:
+        label, names = Bold(Text("Public groups here:")), join_and(*(group.name for group in public_groups))
         blocks.append(Paragraph(Text("{label} {groups}", label=label, groups=names)))
     options = [
-        SelectOption(verbatim(group.name), str(group.id)) for section in (mine, public) for group in section
+        SelectOption(verbatim_text(group.name), str(group.id))
+        for section in (own_groups, public_groups)
+        for group in section
     ]
     if options:
-        blocks.append(Select(Text("Show a group"), "group show", (), "group", tuple(options[:MOST_GROUPS])))
+        blocks.append(
+            Select(Text("Show a group"), "group show", (), "group", tuple(options[:MAX_LISTED_GROUPS]))
+        )
     return tuple(blocks)
 
 
-def _place(one: JoinedGroup) -> LazyText:
-    if one.stage is GroupStatus.CLOSED:
+def _format_own_status(group: JoinedGroup) -> LazyText:
+    if group.status is GroupStatus.CLOSED:
         return Text("closed", context="group")
-    return seat_words(one.stakeholder, one.role, pending=one.pending)
+    return format_membership(group.stakeholder, group.role, pending=group.pending)
 
 
 # Settings
 
 
-def settings(group: Group, places: LazyText | None) -> Reply:
+def render_group_settings(group: Group, seat_limits: LazyText | None) -> Reply:
     """Render a group's language, time zone, public page and seat limits, with buttons to change them."""
-    timezone = Text("{label} {zone}", label=Bold(Text("Time zone:")), zone=TimezoneCity(group.zone))
+    timezone = Text("{label} {zone}", label=Bold(Text("Time zone:")), zone=TimezoneCity(group.timezone))
     visibility: LazyText = Text("none", context="public page")
     if group.public_from is not None:
-        visibility = Text("{address}, from {day}", address=group.address, day=ShortDay(group.public_from))
+        visibility = Text("{address}, from {day}", address=group.slug, day=ShortDay(group.public_from))
     rows = (
         (
             Text("Language"),
             Text("{language}. {zone}", language=get_native_name(group.language), zone=timezone),
         ),
         (Text("Public page"), visibility),
-        *(((Text("Places"), places),) if places else ()),
+        *(((Text("Places"), seat_limits),) if seat_limits else ()),
     )
     change_button = make_button(Text("Change settings"), "group set", group.id, window="yes")
     toggle_arguments = {"public": "no", "window": "yes"} if group.public_from else {"public": "yes"}
@@ -185,11 +198,14 @@ def settings(group: Group, places: LazyText | None) -> Reply:
     )
 
 
-def changed(rows: Iterable[tuple[LazyText, LazyText]], undo: Sequence[Button]) -> Reply:
+def render_saved_settings(rows: Iterable[tuple[LazyText, LazyText]], undo_buttons: Sequence[Button]) -> Reply:
     """Render the label and new value of each setting that was changed."""
     lines = [Text("{label}: {value}", label=label, value=value) for label, value in rows]
     return Reply(
-        (StatusLine(Text("Saved:"), join_lines(*lines)), *((ButtonRow(tuple(undo)),) if undo else ()))
+        (
+            StatusLine(Text("Saved:"), join_lines(*lines)),
+            *((ButtonRow(tuple(undo_buttons)),) if undo_buttons else ()),
+        )
     )
 
 
@@ -197,7 +213,7 @@ def changed(rows: Iterable[tuple[LazyText, LazyText]], undo: Sequence[Button]) -
 
 
 @frozen
-class Channel:
+class GroupChannel:
     """A channel of a group, as it is shown in lists and menus."""
 
     ref: ChannelRef
@@ -207,19 +223,23 @@ class Channel:
     """The identifier used in buttons, because an address may be too long for a payload."""
 
     @property
-    def words(self) -> Text:
+    def label(self) -> Text:
         """The display name, such as "#wsis (Slack)", or the address of a mailing list."""
         if self.ref.is_mailing_list:
-            return verbatim(self.ref.channel)
-        name = verbatim(f"#{self.name}") if self.name else Text("{channel}", channel=self.ref)
+            return verbatim_text(self.ref.channel)
+        name = verbatim_text(f"#{self.name}") if self.name else Text("{channel}", channel=self.ref)
         return Text("{channel} ({platform})", channel=name, platform=self.ref.platform.capitalize())
 
 
-def channels(group: Group, shown: Sequence[Channel], *, adds: bool, mails: bool) -> Reply:
+def render_channel_list(
+    group: Group, channels: Sequence[GroupChannel], *, can_add_channel: bool, can_add_mailing_list: bool
+) -> Reply:
     """Render a group's channels, with controls to add or remove one."""
     blocks: list[Block] = [Heading(Text("Channels"))]
-    if shown:
-        blocks.append(Paragraph(Text("{channels}", channels=join_and(*(channel.words for channel in shown)))))
+    if channels:
+        blocks.append(
+            Paragraph(Text("{channels}", channels=join_and(*(channel.label for channel in channels))))
+        )
         blocks.append(Paragraph(Text("Polls and results appear in each of them.")))
     else:
         blocks.append(
@@ -227,15 +247,19 @@ def channels(group: Group, shown: Sequence[Channel], *, adds: bool, mails: bool)
                 Text("Each member gets their own e-mails. A mailing list can get polls and results, too.")
             )
         )
-    buttons = [make_button(Text("Add this channel"), "group home", group.id, change="add")] if adds else []
-    if mails:
+    buttons = (
+        [make_button(Text("Add this channel"), "group home", group.id, change="add")]
+        if can_add_channel
+        else []
+    )
+    if can_add_mailing_list:
         buttons.append(
             make_button(Text("Add a mailing list"), "group home", group.id, change="add", window="yes")
         )
     if buttons:
         blocks.append(ButtonRow(tuple(buttons)))
-    if options := tuple(SelectOption(channel.words, channel.key) for channel in shown):
-        remove_payload = (*group.mark, ("change", "remove"))
+    if options := tuple(SelectOption(channel.label, channel.key) for channel in channels):
+        remove_payload = (*group.button_payload, ("change", "remove"))
         blocks.append(Select(Text("Remove a channel"), "group home", remove_payload, "home", options))
     return Reply(tuple(blocks))
 
@@ -249,8 +273,9 @@ def format_closed_notice(group: Group) -> Text:
     return Text("{closed} Its record can still be read.", closed=closed)
 
 
-def format_public_notice(since: datetime) -> Text:
+def format_public_notice(public_from: datetime) -> Text:
     """Return the sentence which says from when a group's work is public."""
     return Text(
-        "From {day}, everybody on the web can read your decisions, polls and actions.", day=ShortDay(since)
+        "From {day}, everybody on the web can read your decisions, polls and actions.",
+        day=ShortDay(public_from),
     )

@@ -5,7 +5,7 @@ from enum import StrEnum
 from typing import Annotated, Final
 
 from bot.dates import DayBoundary
-from bot.framework.buttons import INVITATION
+from bot.framework.buttons import INVITATION_PATH
 from bot.framework.commands import (
     Command,
     Confirm,
@@ -32,8 +32,8 @@ from bot.framework.params import (
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import UserGroup
-from bot.models.members import ROLE_WORDS, Role
-from bot.parse.member_lists import without_passwords
+from bot.models.members import ROLE_ALIASES, Role
+from bot.parse.member_lists import remove_passwords
 from storage.account.linking import LinkedAccount
 from storage.groups.groups import StakeholderGroup
 from storage.members.memberships import Member
@@ -44,18 +44,18 @@ SEND_INVITATIONS_JOB: Final = "member invited"
 FINALIZE_REMOVAL_JOB: Final = "member gone"
 
 
-REASON = 1000
-PASTED = 64_000
+MAX_REASON_LENGTH = 1000
+MAX_LIST_LENGTH = 64_000
 """The maximum length of a pasted list, enough for 1,000 lines of about 60 characters."""
-STAKEHOLDER = "stakeholder"
+STAKEHOLDER_ENTITY = "stakeholder"
 """The entity kind of a stakeholder group."""
 
-_stakeholder = EntityParam(
-    STAKEHOLDER, description=Text("stakeholder group"), label=Text("Stakeholder group"), bare=True
+_STAKEHOLDER_PARAM = EntityParam(
+    STAKEHOLDER_ENTITY, description=Text("stakeholder group"), label=Text("Stakeholder group"), bare=True
 )
-_region = TextParam(description=Text("region of the world"), max_length=60)
-_affiliation = TextParam(description=Text("organisation"), max_length=100)
-_role = ChoiceParam(
+_REGION_PARAM = TextParam(description=Text("region of the world"), max_length=60)
+_AFFILIATION_PARAM = TextParam(description=Text("organisation"), max_length=100)
+_ROLE_PARAM = ChoiceParam(
     description=Text("observer, member, facilitator or coordinator"),
     label=Text("Role"),
     choices=Role,
@@ -65,31 +65,31 @@ _role = ChoiceParam(
         (Role.FACILITATOR, Text("Facilitator")),
         (Role.COORDINATOR, Text("Coordinator")),
     ),
-    aliases=tuple((role, word) for word, role in ROLE_WORDS.items()),
+    aliases=tuple((role, word) for word, role in ROLE_ALIASES.items()),
 )
-_vote = BoolParam(
+_VOTE_PARAM = BoolParam(
     description=Text("no: staff without a vote"),
     label=Text("Votes"),
     hint=Text("Staff who help the group, and do not decide, need none."),
-    tick=Text("Can vote"),
+    checkbox_label=Text("Can vote"),
 )
-_until = DateTimeParam(
+_TERM_END_PARAM = DateTimeParam(
     description=Text("last day of their term"),
     label=Text("Until"),
     hint=Text("Leave it empty if their term has no end."),
-    day=True,
+    date_only=True,
     needs_name=True,
 )
 
 
-class OwnRole(StrEnum):
+class SelfAssignedRole(StrEnum):
     """The roles that members can choose for themselves."""
 
     MEMBER = "member"
     OBSERVER = "observer"
 
 
-class Join(Command):
+class JoinGroup(Command):
     path = "member join"
     title = Text("Change stakeholder")
     description = Text("Join this group")
@@ -97,23 +97,26 @@ class Join(Command):
     example = Text("/join civil society")
     form = FormSpec(Text("Save"), ("stakeholder",))
     entry_points = (Slash("join"), MenuItem(Menu.PAGES))
-    stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
+    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
     role: Annotated[
-        OwnRole | None,
+        SelfAssignedRole | None,
         ChoiceParam(
             description=Text("take part, or only watch"),
-            choices=OwnRole,
-            labels=((OwnRole.MEMBER, Text("take part")), (OwnRole.OBSERVER, Text("only watch"))),
+            choices=SelfAssignedRole,
+            labels=(
+                (SelfAssignedRole.MEMBER, Text("take part")),
+                (SelfAssignedRole.OBSERVER, Text("only watch")),
+            ),
         ),
     ] = None
-    region: Annotated[str, _region] = ""
-    affiliation: Annotated[str, _affiliation] = ""
+    region: Annotated[str, _REGION_PARAM] = ""
+    affiliation: Annotated[str, _AFFILIATION_PARAM] = ""
     name: Annotated[
         str, TextParam(description=Text("your name, where no chat tells it"), max_length=80, hidden=True)
     ] = ""
 
 
-class Add(Command):
+class AddMembers(Command):
     path = "member add"
     title = Text("Add people")
     description = Text("Add people to the group")
@@ -125,15 +128,15 @@ class Add(Command):
         PersonRef | UserGroup | tuple[PersonRef, ...],
         PersonParam(description=Text("people, or a user group, with @"), label=Text("Who?"), multiple=True),
     ]
-    stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
-    role: Annotated[Role, _role] = Role.MEMBER
-    vote: Annotated[bool, _vote] = True
-    region: Annotated[str, _region] = ""
-    affiliation: Annotated[str, _affiliation] = ""
-    until: Annotated[datetime | None, _until] = None
+    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
+    role: Annotated[Role, _ROLE_PARAM] = Role.MEMBER
+    vote: Annotated[bool, _VOTE_PARAM] = True
+    region: Annotated[str, _REGION_PARAM] = ""
+    affiliation: Annotated[str, _AFFILIATION_PARAM] = ""
+    until: Annotated[datetime | None, _TERM_END_PARAM] = None
 
 
-class Import(Command):
+class ImportMembers(Command):
     path = "member import"
     title = Text("Invite people")
     description = Text("Invite people by e-mail, or add a list")
@@ -147,25 +150,25 @@ class Import(Command):
             description=Text("a line each: name, stakeholder group, role, region, organisation, until"),
             label=Text("People"),
             hint=Text("One per line: name, e-mail address, stakeholder group."),
-            max_length=PASTED,
-            stored=without_passwords,
+            max_length=MAX_LIST_LENGTH,
+            redact=remove_passwords,
             bare=True,
         ),
     ]
-    until: Annotated[datetime | None, _until] = None
+    until: Annotated[datetime | None, _TERM_END_PARAM] = None
     skip: Annotated[bool, BoolParam(description=Text("yes: leave faulty lines out"))] = False
     send: Annotated[bool, BoolParam(description=Text("yes, once you have seen who is invited"))] = False
 
 
 class ShowInvitation(Command):
-    path = INVITATION
+    path = INVITATION_PATH
     description = Text("See who invited you")
     permission = Permission.OBSERVER
     read_only = True
     example = "/member invitation"
 
 
-class Decline(Command):
+class DeclineInvitation(Command):
     path = "member decline"
     title = Text("I do not want to join")
     form = FormSpec(title)
@@ -174,7 +177,7 @@ class Decline(Command):
     example = "/member decline"
 
 
-class Same(Command):
+class ClaimInvitation(Command):
     path = "member same"
     title = Text("Yes, that is me")
     description = Text("Say that you were invited by e-mail, too")
@@ -196,7 +199,7 @@ class Same(Command):
     ] = 0
 
 
-class Invite(Command):
+class ReinviteMember(Command):
     path = "member invite"
     title = Text("Change address")
     description = Text("Invite someone again, or give them an email address")
@@ -215,11 +218,11 @@ class Invite(Command):
     ] = ""
 
 
-INVITED = "invited people"
+INVITING_GROUP_ENTITY = "invited people"
 """The entity kind of the group whose invitations a job sends."""
 
 
-class ConfirmMember(Command):
+class ApproveMember(Command):
     path = "member confirm"
     aliases = ("member let in",)
     title = Text("Who wants to join")
@@ -233,7 +236,7 @@ class ConfirmMember(Command):
     seat: Annotated[bool, BoolParam(description=Text("yes: they are who has that name on your list"))] = False
 
 
-class Admit(Command):
+class ApproveAllPending(Command):
     path = "member admit"
     title = Text("Let everybody in")
     form = FormSpec(title)
@@ -246,7 +249,7 @@ class Admit(Command):
     )
 
 
-class GiveRole(Command):
+class SetMemberRole(Command):
     path = "member role"
     title = Text("Change role")
     description = Text("Change what somebody can do")
@@ -254,14 +257,15 @@ class GiveRole(Command):
     example = Text("/member role @ana facilitator")
     form = FormSpec(Text("Save"), ("vote", "until"))
     who: Annotated[
-        PersonRef | UserGroup, PersonParam(description=Text("whose role"), label=Text("Who?"), role=True)
+        PersonRef | UserGroup,
+        PersonParam(description=Text("whose role"), label=Text("Who?"), allow_user_group=True),
     ]
-    role: Annotated[Role, _role]
-    vote: Annotated[bool | None, _vote] = None
-    until: Annotated[datetime | None, _until] = None
+    role: Annotated[Role, _ROLE_PARAM]
+    vote: Annotated[bool | None, _VOTE_PARAM] = None
+    until: Annotated[datetime | None, _TERM_END_PARAM] = None
 
 
-class Replace(Command):
+class ProposeRecall(Command):
     path = "member replace"
     aliases = ("member recall",)
     title = Text("Ask members")
@@ -288,7 +292,7 @@ class Replace(Command):
     ] = None
 
 
-class Resign(Command):
+class ResignOffice(Command):
     path = "member resign"
     title = Text("Resign")
     form = FormSpec(title)
@@ -303,7 +307,7 @@ class Resign(Command):
     )
 
 
-class Remove(Command):
+class RemoveMembers(Command):
     path = "member remove"
     title = Text("Remove")
     description = Text("Remove a member")
@@ -316,7 +320,10 @@ class Remove(Command):
         PersonParam(description=Text("whom"), label=Text("Who?"), multiple=True),
     ]
     reason: Annotated[
-        str, LongTextParam(description=Text("why, for them to read"), label=Text("Why?"), max_length=REASON)
+        str,
+        LongTextParam(
+            description=Text("why, for them to read"), label=Text("Why?"), max_length=MAX_REASON_LENGTH
+        ),
     ] = ""
     cancel: Annotated[
         bool,
@@ -324,7 +331,7 @@ class Remove(Command):
             description=Text("yes: cancel what they posted"),
             label=Text("Also"),
             hint=Text("Then these votes do not count, and the group is told."),
-            tick=Text("Cancel what they posted"),
+            checkbox_label=Text("Cancel what they posted"),
         ),
     ] = False
     never: Annotated[
@@ -332,28 +339,28 @@ class Remove(Command):
         BoolParam(
             description=Text("yes: they never belonged here, and their votes do not count"),
             label=Text("Also"),
-            tick=Text("They never belonged here"),
+            checkbox_label=Text("They never belonged here"),
         ),
     ] = False
     sure: Annotated[bool, BoolParam(description=Text("yes: do it without asking first"))] = False
 
 
-REMOVED = "removed seat"
+REMOVED_MEMBER_ENTITY = "removed seat"
 """The entity kind of a membership that a coordinator has recently ended."""
 
 
-class Restore(Command):
+class ReinstateMembers(Command):
     path = "member restore"
     description = Text("Take back that somebody was removed")
     permission = Permission.COORDINATOR
     example = "/member restore @ana"
     who: Annotated[
         tuple[Member, ...],
-        EntityParam(REMOVED, description=Text("who was removed"), bare=True, multiple=True),
+        EntityParam(REMOVED_MEMBER_ENTITY, description=Text("who was removed"), bare=True, multiple=True),
     ]
 
 
-class List(Command):
+class ListMembers(Command):
     path = "member list"
     aliases = (
         "members",
@@ -365,11 +372,11 @@ class List(Command):
     read_only = True
     example = Text("/member list government")
     entry_points = (MenuItem(Menu.MANAGE), Modal())
-    stakeholder: Annotated[StakeholderGroup | None, _stakeholder] = None
+    stakeholder: Annotated[StakeholderGroup | None, _STAKEHOLDER_PARAM] = None
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
-class Show(Command):
+class ShowMember(Command):
     path = "member show"
     title = Text("My membership")
     description = Text("See a member, or your own membership")
@@ -380,7 +387,7 @@ class Show(Command):
     who: Annotated[PersonRef | None, PersonParam(description=Text("who, or nobody for you"))] = None
 
 
-class Away(Command):
+class SetAbsence(Command):
     path = "member away"
     title = Text("Away")
     description = Text("Say when you are away")
@@ -392,7 +399,7 @@ class Away(Command):
     since: Annotated[
         datetime | None,
         DateTimeParam(
-            description=Text("first day away, if not today"), purpose=DayBoundary.FIRST_DAY, needs_name=True
+            description=Text("first day away, if not today"), boundary=DayBoundary.FIRST_DAY, needs_name=True
         ),
     ] = None
     until: Annotated[
@@ -401,8 +408,8 @@ class Away(Command):
             description=Text("last day away"),
             label=Text("Last day away"),
             hint=Text("Nothing waits for you until then. You can still vote."),
-            after="since",
-            day=True,
+            start_param="since",
+            date_only=True,
         ),
     ]
     who: Annotated[PersonRef | None, PersonParam(description=Text("somebody else (coordinators only)"))] = (
@@ -411,7 +418,7 @@ class Away(Command):
     back: Annotated[bool, BoolParam(description=Text("yes: here after all during that time"))] = False
 
 
-class Back(Command):
+class EndAbsence(Command):
     path = "member back"
     aliases = ("back", "away back")
     description = title = Text("I am back")
@@ -420,7 +427,7 @@ class Back(Command):
     example = "/back"
 
 
-class Leave(Command):
+class LeaveGroup(Command):
     path = "member leave"
     min_auth = AuthLevel.LINK
     aliases = ("join none",)
@@ -436,10 +443,10 @@ class Leave(Command):
     )
 
 
-STATEMENT = 2000
+MAX_STATEMENT_LENGTH = 2000
 
 
-class Declare(Command):
+class DeclareInterest(Command):
     path = "member declare"
     title = Text("Declare interest")
     description = Text("Say what you stand to gain or lose")
@@ -451,7 +458,7 @@ class Declare(Command):
         LongTextParam(
             description=Text("for whom you work, what you stand to gain or lose"),
             label=Text("What interest do you have?"),
-            max_length=STATEMENT,
+            max_length=MAX_STATEMENT_LENGTH,
         ),
     ]
     poll: Annotated[Poll | None, EntityParam("poll", description=Text("for one poll, or in general"))] = None
@@ -461,7 +468,7 @@ class Declare(Command):
             description=Text("yes: give up your vote in this poll"),
             label=Text("Your vote"),
             hint=Text("If you give up your vote, that cannot be undone."),
-            tick=Text("I do not vote on this"),
+            checkbox_label=Text("I do not vote on this"),
         ),
     ] = None
 
@@ -475,7 +482,7 @@ class AlternateChange(StrEnum):
     END = "end"
 
 
-class Alternate(Command):
+class ManageAlternate(Command):
     path = "member alternate"
     min_auth = AuthLevel.LINK
     title = Text("Substitute")
@@ -502,16 +509,16 @@ class Alternate(Command):
     ] = AlternateChange.ASK
 
 
-ACCOUNT = "linked account"
+LINKED_ACCOUNT_ENTITY = "linked account"
 """The entity kind of an account that was linked to a person's first account."""
 
 
-class Link(Command):
+class LinkAccount(Command):
     path = "member link"
     min_auth = AuthLevel.SESSION
     description = Text("Use another account as the same person")
     permission = Permission.ANYONE
-    scope = Scope.MAYBE
+    scope = Scope.OPTIONAL
     long_running = True
     example = "/member link"
     code: Annotated[
@@ -519,7 +526,7 @@ class Link(Command):
         TextParam(
             description=Text("the code that your other account was told"),
             max_length=40,
-            keep=False,
+            save_in_draft=False,
             bare=True,
         ),
     ] = ""
@@ -537,7 +544,7 @@ class Link(Command):
     ] = None
 
 
-class Unlink(Command):
+class UnlinkAccount(Command):
     path = "member unlink"
     min_auth = AuthLevel.SESSION
     description = Text("Take an account away again")
@@ -547,5 +554,7 @@ class Unlink(Command):
     example = "/member unlink discord"
     account: Annotated[
         LinkedAccount,
-        EntityParam(ACCOUNT, description=Text("which of your accounts, or its platform"), bare=True),
+        EntityParam(
+            LINKED_ACCOUNT_ENTITY, description=Text("which of your accounts, or its platform"), bare=True
+        ),
     ]

@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft
 from bot.models.members import Group
-from commands.general.members.handlers.invitations import send_some
+from commands.general.members.handlers.invitations import send_invitation_batch
 from storage.members import people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
@@ -15,10 +15,10 @@ from storage.session import UnitOfWork
 
 def send_invitations(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     """Send a group's next batch of invitations and their reminders."""
-    send_some(ctx, group)
+    send_invitation_batch(ctx, group)
 
 
-def finalize_removal(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
+def finalize_removal(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     """Pass a removed member's action items and turns to others, unless the removal was undone."""
-    if seat.until is not None:
-        replace(ctx, group_or_none=people.get_group(ctx.tx, seat.group_id)).emit(MemberLeft(seat.number))
+    if member.ended_at is not None:
+        replace(ctx, group_or_none=people.get_group(ctx.tx, member.group_id)).emit(MemberLeft(member.number))

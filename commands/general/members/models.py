@@ -12,33 +12,33 @@ from storage.members.memberships import Member
 
 
 @frozen
-class MembershipRequest:
+class MembershipSpec:
     """The stakeholder group, role and other details that a new or updated membership should have."""
 
     stakeholder: StakeholderGroup | None
     role: Role
     region: str = ""
     affiliation: str = ""
-    votes: bool = True
-    held_by: str = ""
+    can_vote: bool = True
+    platform_role_id: str = ""
     """The platform role or user group on which the membership depends, or "" if there is none."""
-    until: datetime | None = None
+    term_ends_at: datetime | None = None
     """The last day of the term of office, or None if the term has no end."""
 
 
 @frozen
-class Planned:
+class ImportEntry:
     """A person from a pasted list, with the membership that the list gives them."""
 
-    who: PersonRef
+    person: PersonRef
     """A stranger has neither an account nor a person id."""
-    wish: MembershipRequest
-    seat: Member | None
+    spec: MembershipSpec
+    member: Member | None
     """Their current or most recent membership, or None if they never had one."""
     address: str = ""
     language: str = ""
 
     @property
-    def is_only_name(self) -> bool:
+    def is_name_only(self) -> bool:
         """Whether the entry has neither an email address nor a chat account."""
-        return not self.address and self.who.account is None
+        return not self.address and self.person.account is None

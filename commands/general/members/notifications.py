@@ -12,8 +12,8 @@ from bot.blocks import ButtonStyle, Footnote, Paragraph, StatusLine, make_button
 from bot.framework.context import CommandContext, MessageContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, Text, join_and
-from bot.i18n.catalog import fold_text, list_languages, translate
-from bot.models.delivery_log import NEW_WINDOW
+from bot.i18n.catalog import fold_text, list_languages, translate_text
+from bot.models.delivery_log import NEW_ITEM_WINDOW
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus, InvitationStatus, Role, resolve_locale
 from bot.rendering.phrases import (
@@ -24,8 +24,8 @@ from bot.rendering.phrases import (
     with_group_name,
 )
 from bot.rendering.role_labels import format_role, with_term
-from commands.general.members.commands import Alternate
-from commands.general.members.lookup import get_email_address, listed_as
+from commands.general.members.commands import ManageAlternate
+from commands.general.members.lookup import find_listed_namesake, get_email_address
 from commands.general.members.permissions import count_join_surge
 from commands.general.members.views import accounts as account_views
 from commands.general.members.views import admission as admission_views
@@ -45,21 +45,21 @@ from storage.rotation import turns
 from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
 
-APPOINTED = "coordinator appointed"
+APPOINTED_MESSAGE = "coordinator appointed"
 """The message kind that announces an administrator's appointment of a coordinator.
 
 Its subject is the group's id, the audit entry's number and the participant.
 """
-NEVER_BELONGED = "members voided"
+VOTES_VOIDED_MESSAGE = "members voided"
 """The message kind that announces a removal which also voided votes.
 
 Its subject is the group's id, the actor and the removed participants.
 """
-TOLD_FOR = NEW_WINDOW
+NOTICE_PERIOD = NEW_ITEM_WINDOW
 """How long the inbox shows that others have changed or ended a person's membership."""
 
 
-SHOWN = 3
+MAX_REVIEW_ITEMS = 3
 """The number of requests to join that are shown one by one. More are shown as a count."""
 
 
@@ -74,41 +74,43 @@ Its subject is the group's id and the participant who joined in the chat.
 """
 
 
-USED = "member linked"
+ACCOUNT_LINKED_MESSAGE = "member linked"
 """The message kind that tells an account that its link code was used. Its subject is the new account."""
 
 
 _GUIDE = Text("guide", context="role")
 
 
-def about_waiting(ctx: CommandContext[UnitOfWork], number: int) -> list[str]:
+def notify_coordinators(ctx: CommandContext[UnitOfWork], participant: int) -> list[str]:
     """Notify the other coordinators that a participant awaits their review, and return their names."""
     coordinators = [
-        other for other in memberships.list_coordinators(ctx.tx, ctx.group.id) if other.number != number
+        other for other in memberships.list_coordinators(ctx.tx, ctx.group.id) if other.number != participant
     ]
     for coordinator in coordinators:
-        delivery_log.wake(ctx.tx, coordinator.person_id, ctx.now)
+        delivery_log.wake_planner(ctx.tx, coordinator.person_id, ctx.now)
     return [other.name for other in coordinators]
 
 
-def post(ctx: CommandContext[UnitOfWork], kind: str, number: int, entry: int) -> None:
+def announce_in_channels(ctx: CommandContext[UnitOfWork], kind: str, participant: int, seq: int) -> None:
     """Queue a message about a participant and the audit entry numbered `seq` for each of the group's channels."""
     for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
-        outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{entry}/{number}", channel, ctx.now)
+        outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{seq}/{participant}", channel, ctx.now)
 
 
-def never_belonged(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_votes_voided(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the announcement that people were removed and that their votes in open polls no longer count."""
     group_id, *numbers = map(int, context.subject.split("/"))
     members = (memberships.find_latest_by_number(context.tx, group_id, number) for number in numbers)
     actor, *names = (member.name for member in members if member is not None)
     group = people.get_group(context.tx, group_id)
-    text = Text("{by} removed {names}, who never belonged here.", by=actor, names=member_views.some(names))
+    text = Text(
+        "{by} removed {names}, who never belonged here.", by=actor, names=member_views.format_names(names)
+    )
     consequence = Text("Open polls are counted without these votes.")
-    return MessageContent((StatusLine(text, consequence),), group.reader)
+    return MessageContent((StatusLine(text, consequence),), group.locale)
 
 
-def coordinator_appointed(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_appointment(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the announcement that an administrator appointed a coordinator, unless the names were erased."""
     group_id, seq, number = map(int, context.subject.split("/"))
     member = memberships.find_latest_by_number(context.tx, group_id, number)
@@ -122,31 +124,31 @@ def coordinator_appointed(context: MessageContext[UnitOfWork]) -> MessageContent
         group=group.name,
         by=administrator,
     )
-    return MessageContent((Paragraph(text),), group.reader)
+    return MessageContent((Paragraph(text),), group.locale)
 
 
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the caller's inbox items about memberships.
 
     These are requests and unreachable members in the groups that they coordinate, and recent changes that
     others made to their own memberships.
     """
-    tx, person_id = ctx.tx, ctx.person.id
+    tx, person_id = ctx.tx, ctx.person_id.id
     if person_id is None:
         return
     own_groups = groups.list_for_person(tx, person_id)
     for joined in own_groups:
-        if joined.coordinates:
+        if joined.is_coordinator:
             yield from _list_join_items(ctx, joined)
             yield from _list_unreachable_items(ctx, joined)
-    for member in memberships.changed_by_others(tx, person_id, ctx.now - TOLD_FOR):
+    for member in memberships.list_changed_by_others(tx, person_id, ctx.now - NOTICE_PERIOD):
         group = people.get_group(tx, member.group_id)
-        if member.until is not None and any(
-            other.id == group.id and other.is_present for other in own_groups
+        if member.ended_at is not None and any(
+            other.id == group.id and other.is_active for other in own_groups
         ):
             continue  # They have joined again.
-        if member.until is not None:
-            entry = audit.latest_of_kind(tx, group.id, f"#{member.number}", "member.removed")
+        if member.ended_at is not None:
+            entry = audit.find_latest_of_kind(tx, group.id, f"#{member.number}", "member.removed")
             reason = audit.find_personal_value(tx, group.id, entry.seq, "reason") if entry else None
             if member.pending:
                 yield InboxItem(Text("{group} did not let you in.", group=Bold(group.name)), page=None)
@@ -155,82 +157,96 @@ def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 "You are no longer a member of {group}: {reason}", group=Bold(group.name), reason=reason or ""
             )
             yield InboxItem(text, page=None)
-        elif member.answered_at is not None:
-            item = member_views.was_answered(group, member)
-            yield _with_guide(tx, member, item) if member.since > ctx.now - TOLD_FOR else item
+        elif member.reviewed_at is not None:
+            item = member_views.render_reviewed_item(group, member)
+            yield _append_guide(tx, member, item) if member.joined_at > ctx.now - NOTICE_PERIOD else item
         else:
             inviter = memberships.find_by_number(tx, member.group_id, member.added_by)
-            yield _with_guide(tx, member, member_views.was_added(group, inviter.name if inviter else ""))
-
-
-def _with_guide(tx: UnitOfWork, seat: Member, need: InboxItem) -> InboxItem:
-    guide = guide_for(tx, seat.group_id, seat.number)
-    return replace(need, text=Text("{said} {sentence}", said=need.text, sentence=guide)) if guide else need
-
-
-def _list_join_items(ctx: CommandContext[UnitOfWork], mine: JoinedGroup) -> Iterator[InboxItem]:
-    """Yield a coordinator's items for requests in a group. Many requests to join are combined into one."""
-    awaiting = memberships.waiting(ctx.tx, mine.id)
-    pending_count = sum(member.pending for member in awaiting)
-    surge_count = (
-        count_join_surge(ctx.tx, mine.id, mine.stage, ctx.now)
-        if pending_count and groups.has_chat(ctx.tx, mine.id)
-        else 0
-    )
-    if surge_count or pending_count > SHOWN:
-        yield (
-            admission_views.crowd(mine, surge_count)
-            if surge_count
-            else admission_views.many(mine, pending_count)
-        )
-        awaiting = [member for member in awaiting if not member.pending]
-    yield from list_review_items(ctx, awaiting, mine.name)
-
-
-def list_review_items(
-    ctx: CommandContext[UnitOfWork], waiting: Iterable[Member], group: str = ""
-) -> Iterator[InboxItem]:
-    """Yield an item for each member who awaits approval, has asked for a change, or has a listed namesake."""
-    for member in waiting:
-        listed = listed_as(ctx, member)
-        if member.asked_role:
-            yield member_views.asks(group, member)
-        elif member.pending or listed is not None:
-            yield admission_views.waits(
-                group, member, get_email_address(ctx.tx, ctx.web, member), listed, _together(ctx, member)
+            yield _append_guide(
+                tx, member, member_views.render_added_item(group, inviter.name if inviter else "")
             )
 
 
-def _together(ctx: CommandContext[UnitOfWork], seat: Member) -> int:
+def _append_guide(tx: UnitOfWork, member: Member, item: InboxItem) -> InboxItem:
+    guide = format_guide_hint(tx, member.group_id, member.number)
+    return replace(item, text=Text("{said} {sentence}", said=item.text, sentence=guide)) if guide else item
+
+
+def _list_join_items(ctx: CommandContext[UnitOfWork], group: JoinedGroup) -> Iterator[InboxItem]:
+    """Yield a coordinator's items for requests in a group. Many requests to join are combined into one."""
+    awaiting = memberships.list_awaiting_review(ctx.tx, group.id)
+    pending_count = sum(member.pending for member in awaiting)
+    surge_count = (
+        count_join_surge(ctx.tx, group.id, group.status, ctx.now)
+        if pending_count and groups.has_chat_channel(ctx.tx, group.id)
+        else 0
+    )
+    if surge_count or pending_count > MAX_REVIEW_ITEMS:
+        yield (
+            admission_views.render_join_surge(group, surge_count)
+            if surge_count
+            else admission_views.render_request_count(group, pending_count)
+        )
+        awaiting = [member for member in awaiting if not member.pending]
+    yield from list_review_items(ctx, awaiting, group.name)
+
+
+def list_review_items(
+    ctx: CommandContext[UnitOfWork], members: Iterable[Member], group_name: str = ""
+) -> Iterator[InboxItem]:
+    """Yield an item for each member who awaits approval, has asked for a change, or has a listed namesake."""
+    for member in members:
+        listed = find_listed_namesake(ctx, member)
+        if member.requested_role:
+            yield member_views.render_change_request(group_name, member)
+        elif member.pending or listed is not None:
+            yield admission_views.render_join_request(
+                group_name,
+                member,
+                get_email_address(ctx.tx, ctx.web, member),
+                listed,
+                _count_related_requests(ctx, member),
+            )
+
+
+def _count_related_requests(ctx: CommandContext[UnitOfWork], member: Member) -> int:
     """Count today's requests to join from the same network as this member's request on the web."""
-    accounts = linking.list_accounts(ctx.tx, seat.person_id) if ctx.web is not None and seat.pending else ()
-    return max((ctx.web.asked_together(account) for account in accounts if ctx.web), default=0)
+    accounts = (
+        linking.list_accounts(ctx.tx, member.person_id) if ctx.web is not None and member.pending else ()
+    )
+    return max((ctx.web.count_related_join_requests(account) for account in accounts if ctx.web), default=0)
 
 
-def _list_unreachable_items(ctx: CommandContext[UnitOfWork], mine: JoinedGroup) -> Iterator[InboxItem]:
+def _list_unreachable_items(ctx: CommandContext[UnitOfWork], group: JoinedGroup) -> Iterator[InboxItem]:
     """Yield at most one item for a coordinator about the members whom email does not reach."""
-    unreachable = notifications.members_not_reached(ctx.tx, mine.id)
+    unreachable = notifications.list_bouncing_members(ctx.tx, group.id)
     if not unreachable:
         return
-    invited = memberships.invited(ctx.tx, mine.id)
+    invited = memberships.list_invited(ctx.tx, group.id)
     has_unsent = any(member.invitation == InvitationStatus.WAITING for member in invited)
     invited_numbers = {member.number for member in invited}
     if len(unreachable) == 1:
         ((number, name),) = unreachable
-        yield pending_views.one_unreached(mine.id, number, name, is_invited=number in invited_numbers)
+        yield pending_views.render_unreachable_member(
+            group.id, number, name, is_invited=number in invited_numbers
+        )
     else:
-        yield pending_views.unreached(mine.id, len(unreachable), stopped=has_unsent)
+        yield pending_views.render_unreachable_count(
+            group.id, len(unreachable), is_sending_stopped=has_unsent
+        )
 
 
 def list_alternate_requests(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each unanswered request that the caller be somebody's alternate."""
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return
-    for request in alternates.asked(ctx.tx, ctx.person.id):
+    for request in alternates.list_unanswered_requests(ctx.tx, ctx.person_id.id):
         group = people.get_group(ctx.tx, request.group_id)
         requester = f"#{request.participant}"
-        accept = make_button(Text("Accept"), Alternate.path, group.id, who=requester, change="accept")
-        decline = make_button(Text("Decline"), Alternate.path, group.id, who=requester, change="decline")
+        accept = make_button(Text("Accept"), ManageAlternate.path, group.id, who=requester, change="accept")
+        decline = make_button(
+            Text("Decline"), ManageAlternate.path, group.id, who=requester, change="decline"
+        )
         text = Text(
             "{name} asks you to vote for them in {group} when they cannot.",
             name=Bold(request.name),
@@ -243,29 +259,29 @@ def list_alternate_requests(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxIt
 
 def list_conflict_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each poll that the caller should reassign because they declared an interest."""
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return
     current_group_id = ctx.group_or_none.id if ctx.group_or_none else None
-    for poll in interests.to_hand_over(ctx.tx, ctx.person.id):
+    for poll in interests.list_polls_to_reassign(ctx.tx, ctx.person_id.id):
         text = Text(
             "{problem} Hand it over: {question}",
-            problem=Bold(Text("You declared an interest in {poll}.", poll=Code(poll.short))),
+            problem=Bold(Text("You declared an interest in {poll}.", poll=Code(poll.short_id))),
             question=poll.question,
         )
         reassign = make_button(Text("Hand over"), "poll handover", poll.group_id, poll=poll.key)
-        other_group_name = poll.group if poll.group_id != current_group_id else ""
+        other_group_name = poll.group_name if poll.group_id != current_group_id else ""
         yield InboxItem(
             with_group_name(other_group_name, text),
             (replace(reassign, style=ButtonStyle.PRIMARY),),
             key=f"{poll.key} interest",
-            page=poll.short,
+            page=poll.short_id,
         )
 
 
-def _find_first_poll(tx: UnitOfWork, seat: Member) -> Poll | None:
+def _find_first_poll(tx: UnitOfWork, member: Member) -> Poll | None:
     """Return the poll of this group that closes first among those in which the member can vote."""
-    to_vote_on, _ = polls.open_for(tx, seat.person_id)
-    return next((poll for poll in to_vote_on if poll.group_id == seat.group_id), None)
+    to_vote_on, _ = polls.list_open_for_person(tx, member.person_id)
+    return next((poll for poll in to_vote_on if poll.group_id == member.group_id), None)
 
 
 def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | None:
@@ -278,16 +294,16 @@ def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | N
         member is None
         or inviter is None
         or not member.invitation
-        or group.stage is GroupStatus.CLOSED
+        or group.status is GroupStatus.CLOSED
         or web is None
     ):
         return None
     address = get_email_address(tx, web, inviter)
     person = people.find_person(tx, member.person_id)
-    locale = resolve_locale(person, group) if person else group.reader
-    is_trusted = memberships.has_accepted(tx, group_id)
-    blocks, subject = invitation_views.letter(
-        group, member, inviter.name, address, _find_first_poll(tx, member), is_known=is_trusted
+    locale = resolve_locale(person, group) if person else group.locale
+    is_trusted = memberships.has_accepted_invitation(tx, group_id)
+    blocks, subject = invitation_views.render_invitation_email(
+        group, member, inviter.name, address, _find_first_poll(tx, member), is_trusted=is_trusted
     )
     # Until somebody has accepted, the group may be spam, so its own text must not contain links.
     if group.terms:
@@ -297,7 +313,11 @@ def render_invitation(context: MessageContext[UnitOfWork]) -> MessageContent | N
             ),
         )
     return MessageContent(
-        blocks, locale, push=subject, sender=inviter.name, groups=(group_id,) if is_trusted else ()
+        blocks,
+        locale,
+        notification_text=subject,
+        inviter_name=inviter.name,
+        group_ids=(group_id,) if is_trusted else (),
     )
 
 
@@ -315,27 +335,31 @@ def render_claim_email(context: MessageContext[UnitOfWork]) -> MessageContent | 
     platform = chat_account.platform.capitalize() if chat_account else ""
     name = member.name.removesuffix(f" {number}")
     return MessageContent(
-        invitation_views.confirm_chat(group, name, platform, number), group.reader, is_sign_in=True
+        invitation_views.render_claim_confirmation(group, name, platform, number),
+        group.locale,
+        is_sign_in=True,
     )
 
 
-def account_linked(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_account_linked(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the notice that a link code was used, or return None if the account is no longer linked."""
     account = AccountRef.parse(context.subject)
-    linked = linking.link_of(context.tx, account)
-    person_id = people.person_of_address(context.tx, context.address)
+    linked = linking.find_link(context.tx, account)
+    person_id = people.find_person_id_by_address(context.tx, context.address)
     if linked is None or person_id is None or people.find_person_id(context.tx, account) != person_id:
         return None
     person = people.find_person(context.tx, person_id)
     assert person is not None
-    return MessageContent(account_views.code_used(account, linked.name), resolve_locale(person))
+    return MessageContent(account_views.render_code_used(account, linked.name), resolve_locale(person))
 
 
 def render_office_changes(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render the announcement of changes of office, with a line for each audit entry in the subject."""
     group_id, total, *numbers = map(int, context.subject.split("/"))
-    entries = (entry for seq in numbers for entry in audit.between(context.tx, group_id, seq - 1, seq + 1, 1))
-    texts = [_describe(context.tx, group_id, entry) for entry in entries]
+    entries = (
+        entry for seq in numbers for entry in audit.list_between(context.tx, group_id, seq - 1, seq + 1, 1)
+    )
+    texts = [_describe_office_change(context.tx, group_id, entry) for entry in entries]
     if more := total - len(numbers):
         texts.append(
             Plural(
@@ -345,13 +369,15 @@ def render_office_changes(context: MessageContext[UnitOfWork]) -> MessageContent
                 record=Code("/record show"),
             )
         )
-    return MessageContent((Paragraph(join_lines(*texts)),), people.get_group(context.tx, group_id).reader)
+    return MessageContent((Paragraph(join_lines(*texts)),), people.get_group(context.tx, group_id).locale)
 
 
-def _describe(tx: UnitOfWork, group_id: int, entry: audit.AuditEntry) -> LazyText:
+def _describe_office_change(tx: UnitOfWork, group_id: int, entry: audit.AuditEntry) -> LazyText:
     facts = json.loads(entry.body)["facts"]
-    name = Bold(name_or_erased(audit.name_of(tx, group_id, facts["participant"]) or ""))
-    actor = name_or_erased(audit.name_of(tx, group_id, entry.by) or "") if entry.by else None
+    name = Bold(name_or_erased(audit.find_participant_name(tx, group_id, facts["participant"]) or ""))
+    actor = (
+        name_or_erased(audit.find_participant_name(tx, group_id, entry.actor) or "") if entry.actor else None
+    )
     if "role" not in facts:
         return _describe_membership(entry.kind, name, actor)
     term_ends_at = datetime.fromisoformat(facts["until"]).replace(tzinfo=UTC) if "until" in facts else None
@@ -403,12 +429,12 @@ def _describe_membership(kind: str, name: Bold, actor: LazyText | None) -> LazyT
 def _is_guide(role: str) -> bool:
     """Return whether a rotation's role is "guide" in any supported language. Roles are stored as typed."""
     return any(
-        fold_text(role) == fold_text(translate(_GUIDE.source, language, _GUIDE.context))
+        fold_text(role) == fold_text(translate_text(_GUIDE.source, language, _GUIDE.context))
         for language in list_languages()
     )
 
 
-def guide_for(tx: UnitOfWork, group_id: int, newcomer: int) -> LazyText | None:
+def format_guide_hint(tx: UnitOfWork, group_id: int, newcomer: int) -> LazyText | None:
     """Return a sentence that names whoever has the current turn as guide for newcomers.
 
     Returns:
@@ -416,7 +442,7 @@ def guide_for(tx: UnitOfWork, group_id: int, newcomer: int) -> LazyText | None:
     """
     names = [
         assignee.name
-        for turn in turns.in_state(tx, group_id, TurnStatus.RUNNING)
+        for turn in turns.list_in_state(tx, group_id, TurnStatus.RUNNING)
         if _is_guide(turn.role)
         for assignee in turn.holders
         if assignee.participant != newcomer and assignee.state != AssigneeStatus.AWAY

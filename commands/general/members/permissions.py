@@ -14,7 +14,14 @@ from bot.framework.context import CommandContext
 from bot.i18n import Text, join_and
 from bot.models.members import GroupStatus, JoinMethod, JoinPolicy
 from bot.ports import WebLinks
-from commands.general.members.commands import ConfirmMember, GiveRole, Leave, List, Replace, Show
+from commands.general.members.commands import (
+    ApproveMember,
+    LeaveGroup,
+    ListMembers,
+    ProposeRecall,
+    SetMemberRole,
+    ShowMember,
+)
 from commands.general.members.lookup import find_own_membership, get_member
 from storage.account import erased_accounts, linking
 from storage.groups import groups
@@ -25,11 +32,11 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 DAY = timedelta(days=1)
-CROWD = 5
+MIN_DAILY_JOIN_LIMIT = 5
 """People who can join without approval within a day, however small the group is."""
-SHARE = 4
+DAILY_GROWTH_DIVISOR = 4
 """A larger group can grow by one in this many members a day without approval."""
-PAUSE = timedelta(days=7)
+REAPPLY_DELAY = timedelta(days=7)
 """How long somebody whose request to join was declined must wait before asking again."""
 
 
@@ -38,7 +45,9 @@ def is_granted_to_administrator(ctx: CommandContext[UnitOfWork], path: str) -> b
 
     An administrator can appoint a coordinator, and can see the members in order to choose one.
     """
-    return path in (List.path, Show.path, GiveRole.path) and ctx.request.known.administrator
+    return (
+        path in (ListMembers.path, ShowMember.path, SetMemberRole.path) and ctx.request.platform_info.is_admin
+    )
 
 
 def is_granted_to_officer(ctx: CommandContext[UnitOfWork], path: str) -> bool:
@@ -46,25 +55,25 @@ def is_granted_to_officer(ctx: CommandContext[UnitOfWork], path: str) -> bool:
 
     They can use `/member role`, which then accepts only a lower role for themselves.
     """
-    if path != GiveRole.path or ctx.membership_or_none is None:
+    if path != SetMemberRole.path or ctx.membership_or_none is None:
         return False
     return offices.holds_office(get_member(ctx, None))
 
 
 def is_granted_to_voter(ctx: CommandContext[UnitOfWork], path: str) -> bool:
     """Return whether the command proposes a recall and the caller is entitled to do that."""
-    return path == Replace.path and can_propose(ctx)
+    return path == ProposeRecall.path and can_propose_recall(ctx)
 
 
-def can_propose(ctx: CommandContext[UnitOfWork]) -> bool:
+def can_propose_recall(ctx: CommandContext[UnitOfWork]) -> bool:
     """Return whether the caller is on the voter roll for a recall.
 
     The roll decides, not the current role, so that removing or demoting critics does not prevent a recall.
     """
     member = find_own_membership(ctx)
-    return member is not None and office_votes.make_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now).includes(
-        member.number
-    )
+    return member is not None and office_votes.make_office_roll(
+        ctx.tx, ctx.group.id, ctx.now, ctx.now
+    ).includes(member.number)
 
 
 def require_can_resign(ctx: CommandContext[UnitOfWork]) -> Member:
@@ -79,63 +88,63 @@ def require_can_resign(ctx: CommandContext[UnitOfWork]) -> Member:
             Text("You hold this office by a role in your chat. To resign, give up that role there.")
         )
     if not offices.holds_office(member):
-        leave = make_button(Text("Leave group"), Leave.path, ctx.group.id)
+        leave = make_button(Text("Leave group"), LeaveGroup.path, ctx.group.id)
         raise CommandError(Text("You hold no office to resign from."), buttons=(leave,))
     require_other_coordinator(ctx, member)
     return member
 
 
-def may_leave(ctx: CommandContext[UnitOfWork]) -> Member:
+def require_can_leave(ctx: CommandContext[UnitOfWork]) -> Member:
     """Return the caller's membership if they can leave the group.
 
     Raises:
         CommandError: They are not a member, or are the only coordinator.
     """
     member = find_own_membership(ctx)
-    if member is None or member.until is not None:
+    if member is None or member.ended_at is not None:
         raise not_found(Text("You are no member of {group}.", group=ctx.group.name))
     require_other_coordinator(ctx, member)
     return member
 
 
-def require_other_coordinator(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
+def require_other_coordinator(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     """Check that the group still has a coordinator without this member.
 
     Raises:
         CommandError: The member is the only coordinator.
     """
-    if not memberships.is_last_coordinator(ctx.tx, seat):
+    if not memberships.is_last_coordinator(ctx.tx, member):
         return
-    if seat.person_id == ctx.person.id:
+    if member.person_id == ctx.person_id.id:
         text = Text("You are the only coordinator. Make somebody else coordinator first.")
-        if seat.mandate_poll_id or office_votes.list_pending(ctx.tx, seat.group_id):
+        if member.mandate_poll_id or office_votes.list_pending(ctx.tx, member.group_id):
             text = Text("You are the only coordinator. Propose a successor first, and members will vote.")
-        raise CommandError(text, buttons=(offices.make_recall_button(seat),))
+        raise CommandError(text, buttons=(offices.make_recall_button(member),))
     raise CommandError(
-        Text("{name} is the only coordinator. Make somebody else coordinator first.", name=seat.name)
+        Text("{name} is the only coordinator. Make somebody else coordinator first.", name=member.name)
     )
 
 
-def must_wait(ctx: CommandContext[UnitOfWork], before: Member | None) -> bool:
+def needs_approval(ctx: CommandContext[UnitOfWork], previous: Member | None) -> bool:
     """Return whether a coordinator must approve the caller's joining. `previous` is their earlier membership."""
-    if ctx.group.joining is JoinPolicy.APPROVED or _was_removed(ctx, before):
+    if ctx.group.join_policy is JoinPolicy.APPROVED or _was_removed(ctx, previous):
         return True
-    if ctx.group.joining is JoinPolicy.EVERYBODY or (
-        before is not None and not before.pending and before.arrival != JoinMethod.GUEST
+    if ctx.group.join_policy is JoinPolicy.EVERYBODY or (
+        previous is not None and not previous.pending and previous.join_method != JoinMethod.GUEST
     ):
         return False
-    return not _is_in_channel(ctx) or count_join_surge(ctx.tx, ctx.group.id, ctx.group.stage, ctx.now) > 0
+    return not _is_in_channel(ctx) or count_join_surge(ctx.tx, ctx.group.id, ctx.group.status, ctx.now) > 0
 
 
-def must_not_insist(ctx: CommandContext[UnitOfWork], before: Member | None) -> None:
+def require_not_recently_declined(ctx: CommandContext[UnitOfWork], previous: Member | None) -> None:
     """Check that the caller's last request to join was not declined within `REAPPLY_DELAY`.
 
     Raises:
         CommandError: It was. The message names the coordinators.
     """
-    if before is None or not (before.pending and before.removed) or before.until is None:
+    if previous is None or not (previous.pending and previous.removed) or previous.ended_at is None:
         return
-    if ctx.now - before.until < PAUSE:
+    if ctx.now - previous.ended_at < REAPPLY_DELAY:
         names = [coordinator.name for coordinator in memberships.list_coordinators(ctx.tx, ctx.group.id)]
         raise permission_denied(
             Text(
@@ -146,67 +155,71 @@ def must_not_insist(ctx: CommandContext[UnitOfWork], before: Member | None) -> N
         )
 
 
-def _was_removed(ctx: CommandContext[UnitOfWork], before: Member | None) -> bool:
+def _was_removed(ctx: CommandContext[UnitOfWork], previous: Member | None) -> bool:
     """Return whether a coordinator removed one of the caller's accounts. Such people always need approval.
 
     Removal markers outlive an erasure and have no date, so with several accounts one marker is enough.
     """
-    accounts = [] if ctx.person.id is None else linking.list_accounts(ctx.tx, ctx.person.id)
-    if before is not None and (before.removed or len(accounts) == 1):
-        return before.removed
+    accounts = [] if ctx.person_id.id is None else linking.list_accounts(ctx.tx, ctx.person_id.id)
+    if previous is not None and (previous.removed or len(accounts) == 1):
+        return previous.removed
     return erased_accounts.was_removed(ctx.tx, accounts or [ctx.account], ctx.group.id)
 
 
 def _is_in_channel(ctx: CommandContext[UnitOfWork]) -> bool:
     """Return whether the request comes from one of the group's channels, to which a workspace controls access."""
     tx, channel = ctx.tx, ctx.request.channel
-    channel_group = groups.find_by_channel(tx, str(channel.home))
-    group_id = channel_group.id if channel_group is not None else people.at_shared(tx, channel)
+    channel_group = groups.find_by_channel(tx, str(channel.without_thread))
+    group_id = (
+        channel_group.id if channel_group is not None else people.find_shared_channel_group(tx, channel)
+    )
     return ctx.tx.capabilities.get(ctx.account).has_channels and group_id == ctx.group.id
 
 
-def count_join_surge(tx: UnitOfWork, group_id: int, stage: GroupStatus, at: datetime) -> int:
+def count_join_surge(tx: UnitOfWork, group_id: int, status: GroupStatus, now: datetime) -> int:
     """Return how many people joined without approval in the last day, if that has reached the limit.
 
     Returns:
         The count, which means that newcomers now need approval. It is 0 below the limit, while the group is
             forming, and while a coordinator has lifted the limit.
     """
-    if stage is GroupStatus.FORMING:
+    if status is GroupStatus.FORMING:
         return 0
-    joined = memberships.joined_since(tx, group_id, at - DAY)
-    if joined < max(CROWD, (memberships.count_members(tx, group_id) - joined) // SHARE):
+    joined = memberships.count_joined_since(tx, group_id, now - DAY)
+    if joined < max(
+        MIN_DAILY_JOIN_LIMIT, (memberships.count_members(tx, group_id) - joined) // DAILY_GROWTH_DIVISOR
+    ):
         return 0
-    open_until = groups.get_row(tx, group_id).crowd_until
-    return 0 if open_until is not None and at < open_until else joined
+    open_until = groups.get_group_row(tx, group_id).join_limit_lifted_until
+    return 0 if open_until is not None and now < open_until else joined
 
 
-def must_have_chat(ctx: CommandContext[UnitOfWork]) -> None:
+def require_chat_channel(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the group has a chat channel. People who come from the web are approved one by one.
 
     Raises:
         CommandError: It has none.
     """
-    if not groups.has_chat(ctx.tx, ctx.group.id):
-        review_button = make_button(Text("See them"), ConfirmMember.path, ctx.group.id)
+    if not groups.has_chat_channel(ctx.tx, ctx.group.id):
+        review_button = make_button(Text("See them"), ApproveMember.path, ctx.group.id)
         raise CommandError(
             Text("People who ask to join on the web are let in one by one."), buttons=(review_button,)
         )
 
 
-def can_be_about(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def can_declare_interest(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether an interest can be declared in a poll, which is so unless it was cancelled."""
     return poll.state != "withdrawn"
 
 
-def must_reach_people(ctx: CommandContext[UnitOfWork]) -> WebLinks:
+def require_email_delivery(ctx: CommandContext[UnitOfWork]) -> WebLinks:
     """Return the web interface if the server can send invitations with working links.
 
     Raises:
         CommandError: The server cannot send email, or its public URL is unreachable.
     """
-    if ctx.web is None or not ctx.web.mails:
+    if ctx.web is None or not ctx.web.can_send_email:
         raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
-    if ctx.web.unreachable is not None:
-        raise CommandError(Text("{why} Ask the person who runs it.", why=ctx.web.unreachable))
+    if ctx.web.unreachable_reason is not None:
+        raise CommandError(Text("{why} Ask the person who runs it.", why=ctx.web.unreachable_reason))
     return ctx.web

@@ -6,45 +6,49 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime, timedelta
 from hashlib import sha256
 
-from bot.dates.timezones import is_whole_day
+from bot.dates.timezones import is_end_of_day
 
-STAY = timedelta(days=90)
+STAKEHOLDER_CHANGE_INTERVAL = timedelta(days=90)
 """The minimum time between changes, so that nobody votes for one stakeholder group today and another tomorrow."""
 
 
-def moves_again(moved_at: datetime | None, at: datetime) -> datetime | None:
+def find_next_change_time(changed_at: datetime | None, now: datetime) -> datetime | None:
     """Return when a member may next change their stakeholder group, or None if they may do so now."""
-    return None if moved_at is None or at - moved_at >= STAY else moved_at + STAY
+    return (
+        None
+        if changed_at is None or now - changed_at >= STAKEHOLDER_CHANGE_INTERVAL
+        else changed_at + STAKEHOLDER_CHANGE_INTERVAL
+    )
 
 
-def fitting(typed: str, names: Sequence[str]) -> list[int]:
+def match_names(text: str, names: Sequence[str]) -> list[int]:
     """Return the indexes of the names that equal the text, or else of those that begin with it.
 
     The text and the names must already be normalised.
     """
-    equal = [index for index, name in enumerate(names) if name == typed]
-    return equal or [index for index, name in enumerate(names) if typed and name.startswith(typed)]
+    equal = [index for index, name in enumerate(names) if name == text]
+    return equal or [index for index, name in enumerate(names) if text and name.startswith(text)]
 
 
 # Absences
 
-Span = tuple[datetime, datetime]
+TimeSpan = tuple[datetime, datetime]
 """The start and end of an absence."""
 
 
-def taken_back(span: Span, zone: str) -> Span:
+def extend_to_midnight(span: TimeSpan, timezone: str) -> TimeSpan:
     """Extend a span that ends with the last minute of a day to the following midnight.
 
     Subtracting the result from an absence leaves no remainder on that day.
     """
     since, until = span
-    return since, until + timedelta(minutes=1) if is_whole_day(until, zone) else until
+    return since, until + timedelta(minutes=1) if is_end_of_day(until, timezone) else until
 
 
-def united(spans: Iterable[Span], span: Span) -> list[Span]:
+def add_span(spans: Iterable[TimeSpan], span: TimeSpan) -> list[TimeSpan]:
     """Return sorted, disjoint spans with one more added. Spans that touch or overlap are merged."""
     since, until = span
-    apart: list[Span] = []
+    apart: list[TimeSpan] = []
     for other in spans:
         if other[1] < since or until < other[0]:
             apart.append(other)
@@ -53,7 +57,7 @@ def united(spans: Iterable[Span], span: Span) -> list[Span]:
     return sorted([*apart, (since, until)])
 
 
-def without(spans: Iterable[Span], span: Span) -> list[Span]:
+def subtract_span(spans: Iterable[TimeSpan], span: TimeSpan) -> list[TimeSpan]:
     """Return the sorted parts of the spans that lie outside `span`."""
     since, until = span
     pieces = [
@@ -66,30 +70,30 @@ def without(spans: Iterable[Span], span: Span) -> list[Span]:
 
 # Link codes: 60 bits, written as twelve letters and digits that cannot be confused
 
-CODE_LIFE = timedelta(minutes=10)
-MOST_WRONG = 5
+LINK_CODE_LIFETIME = timedelta(minutes=10)
+MAX_FAILED_ATTEMPTS = 5
 """The number of consecutive wrong codes after which an account is locked out."""
-PAUSE = timedelta(minutes=10)
+LOCKOUT_PERIOD = timedelta(minutes=10)
 
 _ALPHABET = "23456789ABCDEFGHJKLMNPQRSTUVWXYZ"
 
 
-def code_of(key: str) -> str:
+def make_link_code(key: str) -> str:
     """Derive a link code such as "K7QF-3M9X-TW2P" from a random key of 128 bits."""
     characters = "".join(_ALPHABET[byte % len(_ALPHABET)] for byte in sha256(key.encode()).digest())
     return "-".join((characters[:4], characters[4:8], characters[8:12]))
 
 
-def hash_of(typed: str) -> str:
+def hash_link_code(text: str) -> str:
     """Return the hash under which a link code is stored, ignoring case, hyphens and spaces."""
-    return sha256("".join(filter(str.isalnum, typed.upper())).encode()).hexdigest()
+    return sha256("".join(filter(str.isalnum, text.upper())).encode()).hexdigest()
 
 
-def wrong_so_far(tried: tuple[int, datetime] | None, at: datetime) -> int:
+def count_failed_attempts(attempts: tuple[int, datetime] | None, now: datetime) -> int:
     """Return the number of consecutive wrong codes, which is reset after `LOCKOUT_PERIOD`.
 
     `attempts` is the stored count with the time of the last attempt, or None if there was none.
     """
-    if tried is None or at >= tried[1] + PAUSE:
+    if attempts is None or now >= attempts[1] + LOCKOUT_PERIOD:
         return 0
-    return tried[0]
+    return attempts[0]

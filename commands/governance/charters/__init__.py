@@ -8,36 +8,36 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.charters import commands, lookup, notifications, permissions, summaries
 from commands.governance.charters.handlers import adoption, show
-from commands.polls.api.opening import ConsequenceDue
+from commands.polls.api.opening import BindingPollEnded
 from storage.session import UnitOfWork
 
 feature = Feature[UnitOfWork](
     name="charter",
     description=Text("rules: how the group decides"),
     commands=(
-        Handler(commands.Current, show.current),
-        Handler(commands.Propose, adoption.propose),
+        Handler(commands.ShowCharter, show.show_charter),
+        Handler(commands.ProposeCharter, adoption.propose_charter),
         Handler(
-            commands.SetTurnout,
-            adoption.set_turnout,
-            customize_form=adoption.turnout_window,
-            possible=permissions.must_have_turnout,
+            commands.SetCharterQuorum,
+            adoption.set_charter_quorum,
+            customize_form=adoption.customize_quorum_form,
+            precondition=permissions.require_adjustable_quorum,
         ),
     ),
     entities=(
         Lookup(
             "preset",
-            lookup.find,
-            lookup.suggest,
+            lookup.get_preset,
+            lookup.suggest_presets,
             lambda charter: str(charter.preset),
-            within={"poll": show.within},
+            related_details={"poll": show.get_charter_poll_details},
         ),
     ),
-    messages=(MessageType(notifications.ADOPTED, notifications.announced),),
-    listeners={ConsequenceDue: adoption.poll_ended},
+    messages=(MessageType(notifications.CHARTER_ADOPTED_MESSAGE, notifications.render_adoption_message),),
+    listeners={BindingPollEnded: adoption.apply_charter_vote},
     hooks=(
-        hooks.summary_items({SummarySection.DECIDED: summaries.decided}),
-        hooks.permission_grant(permissions.lets_members_ask),
+        hooks.summary_items({SummarySection.DECIDED: summaries.list_charter_changes}),
+        hooks.permission_grant(permissions.can_member_open_poll),
     ),
     audit={
         "charter.adopted": PublicAuditText(Text("Rules changed")),

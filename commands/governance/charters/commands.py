@@ -8,21 +8,21 @@ from bot.i18n import Code, Text, join_or
 from bot.models.charter_values import QuorumRule
 from bot.models.charters import Charter
 from bot.parse import quorum as turnout_field
-from commands.governance.charters.rules import Override, read_overrides
+from commands.governance.charters.rules import CharterOverride, parse_overrides
 
-OVERRIDES = 600
+MAX_OVERRIDES_LENGTH = 600
 """Maximum length of all overrides together, in characters."""
 
-_preset = EntityParam("preset", description=Text("which rules, such as consent"), bare=True)
-_sure = BoolParam(description=Text("yes: ask the group without another question"), hidden=True)
-_overrides = Text(
+_PRESET_PARAM = EntityParam("preset", description=Text("which rules, such as consent"), bare=True)
+_CONFIRMED_PARAM = BoolParam(description=Text("yes: ask the group without another question"), hidden=True)
+_OVERRIDES_HINT = Text(
     "Write what is to differ, separated by {bar}: {examples}.",
     bar=Code("|"),
     examples=join_or(Code(Text("minimum=10 days")), Code(Text("minimum=10 days | quorum=1/3"))),
 )
 
 
-class Current(Command):
+class ShowCharter(Command):
     path = "group charter"
     aliases = ("manage rules",)
     title = Text("Rules")
@@ -32,27 +32,27 @@ class Current(Command):
     example = "/group charter"
     entry_points = (MenuItem(Menu.MANAGE), Page("rules"), Modal())
 
-    preset: Annotated[Charter | None, _preset] = None
+    preset: Annotated[Charter | None, _PRESET_PARAM] = None
     version: Annotated[int, IntParam(description=Text("an earlier version"), max_value=100_000)] = 0
     all_: Annotated[bool, BoolParam(description=Text("yes: all rules, with their sources"), hidden=True)] = (
         False
     )
 
 
-class SetTurnout(Command):
+class SetCharterQuorum(Command):
     path = "group charter turnout"
     description = Text("Say how many must vote for a decision")
-    title = turnout_field.QUESTION
+    title = turnout_field.QUORUM_LABEL
     permission = Permission.COORDINATOR
     long_running = True
     example = "/group charter turnout 15"
     form = FormSpec(Text("Save"))
 
-    turnout: Annotated[QuorumRule, turnout_field.PARAMETER]
-    sure: Annotated[bool, _sure] = False
+    turnout: Annotated[QuorumRule, turnout_field.QUORUM_PARAM]
+    sure: Annotated[bool, _CONFIRMED_PARAM] = False
 
 
-class Propose(Command):
+class ProposeCharter(Command):
     path = "group charter propose"
     aliases = ("group charter proposer",)
     description = Text("Use other rules")
@@ -60,14 +60,14 @@ class Propose(Command):
     long_running = True
     example = Text('/group charter propose consent overrides:"minimum=7 days"')
 
-    preset: Annotated[Charter, _preset]
+    preset: Annotated[Charter, _PRESET_PARAM]
     overrides: Annotated[
-        tuple[Override, ...],
+        tuple[CharterOverride, ...],
         CustomParam(
             description=Text("what shall differ, as name=value, separated by |"),
-            parse=read_overrides,
-            hint=_overrides,
-            max_length=OVERRIDES,
+            parse=parse_overrides,
+            hint=_OVERRIDES_HINT,
+            max_length=MAX_OVERRIDES_LENGTH,
         ),
     ] = ()
-    sure: Annotated[bool, _sure] = False
+    sure: Annotated[bool, _CONFIRMED_PARAM] = False

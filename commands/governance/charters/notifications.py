@@ -11,18 +11,20 @@ from storage.charters import charters
 from storage.members import people
 from storage.session import UnitOfWork
 
-ADOPTED = "charter adopted"
+CHARTER_ADOPTED_MESSAGE = "charter adopted"
 """The message kind of the announcement. Its subject is the charter's key."""
 
 
-def announced(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_adoption_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the announcement of a charter that a coordinator chose while the group was forming.
 
     Returns:
         None if the charter does not exist or was not adopted.
     """
-    stored = charters.by_key(context.tx, context.subject)
+    stored = charters.find_by_key(context.tx, context.subject)
     if stored is None or stored.version is None:
         return None
     group: Group = people.get_group(context.tx, stored.group_id)
-    return MessageContent(overview.announced(group, load_charter(stored.rules)), group.reader, is_silent=True)
+    return MessageContent(
+        overview.render_charter_announcement(group, load_charter(stored.rules)), group.locale, is_silent=True
+    )

@@ -29,43 +29,64 @@ feature = Feature[UnitOfWork](
     description=Text("decisions: declare an outcome, challenge it, and follow it up"),
     commands=(
         Handler(
-            commands.Determine,
-            item_determination.declare,
+            commands.DetermineOutcome,
+            item_determination.determine_outcome,
             {"poll": permissions.require_can_determine},
-            customize_form=forms.declaring_window,
-            alone=determination.waiting_outcomes,
-        ),
-        Handler(commands.Challenge, appeals.challenge, {"decision": permissions.may_challenge}),
-        Handler(
-            commands.Answer,
-            appeals.answer,
-            {"decision": permissions.may_answer},
-            customize_form=forms.changing,
-        ),
-        Handler(commands.Accept, appeals.accept, {"decision": permissions.may_accept}),
-        Handler(commands.Appeal, appeals.appeal, {"decision": permissions.may_appeal}),
-        Handler(commands.Sign, appeals.sign, {"decision": permissions.may_support}),
-        Handler(commands.Rule, appeals.rule, {"decision": permissions.may_rule}, customize_form=forms.ruling),
-        Handler(commands.Minority, review.minority, {"decision": permissions.require_in_force}),
-        Handler(commands.Review, review.review, {"decision": permissions.require_in_force}),
-        Handler(
-            commands.Supersede,
-            review.supersede,
-            {"decision": permissions.require_can_supersede, "by": permissions.may_be_replaced},
-            customize_form=forms.replacing,
+            customize_form=forms.customize_determination_form,
+            overview=determination.show_outcome_overview,
         ),
         Handler(
-            commands.Status,
-            implementation.status,
-            {"decision": permissions.may_follow_up},
-            customize_form=implementation.window,
-            undo=implementation.take_back,
+            commands.ChallengeOutcome,
+            appeals.challenge_outcome,
+            {"decision": permissions.require_can_challenge},
         ),
         Handler(
-            commands.ReviewActions, suspension.review_actions, {"decision": permissions.require_suspended}
+            commands.RespondToChallenge,
+            appeals.respond_to_challenge,
+            {"decision": permissions.require_can_respond_to_challenge},
+            customize_form=forms.customize_challenge_response_form,
         ),
-        Handler(commands.Show, show.show),
-        Handler(commands.List, show.list_decisions),
+        Handler(
+            commands.AcceptChallengeResponse,
+            appeals.accept_challenge_response,
+            {"decision": permissions.require_can_accept_response},
+        ),
+        Handler(commands.AppealOutcome, appeals.appeal_outcome, {"decision": permissions.require_can_appeal}),
+        Handler(
+            commands.SupportAppeal,
+            appeals.support_appeal,
+            {"decision": permissions.require_can_support_appeal},
+        ),
+        Handler(
+            commands.DecideAppeal,
+            appeals.decide_appeal,
+            {"decision": permissions.require_can_decide_appeal},
+            customize_form=forms.customize_ruling_form,
+        ),
+        Handler(
+            commands.AddMinorityView, review.add_minority_view, {"decision": permissions.require_in_force}
+        ),
+        Handler(commands.ScheduleReview, review.schedule_review, {"decision": permissions.require_in_force}),
+        Handler(
+            commands.SupersedeDecision,
+            review.supersede_decision,
+            {"decision": permissions.require_can_supersede, "by": permissions.require_undisputed},
+            customize_form=forms.customize_supersede_form,
+        ),
+        Handler(
+            commands.UpdateImplementationStatus,
+            implementation.update_implementation_status,
+            {"decision": permissions.get_implementable_decision},
+            customize_form=implementation.customize_status_form,
+            undo=implementation.undo_status_update,
+        ),
+        Handler(
+            commands.ReviewSuspendedItems,
+            suspension.review_suspended_items,
+            {"decision": permissions.require_suspended_items},
+        ),
+        Handler(commands.ShowDecision, show.show_decision),
+        Handler(commands.ListDecisions, show.list_decisions),
     ),
     jobs=(
         Job(commands.REQUEST_PROGRESS_JOB, "decision", jobs.request_progress_report),
@@ -74,39 +95,46 @@ feature = Feature[UnitOfWork](
     entities=(
         Lookup(
             "decision",
-            lookup.find,
-            lookup.suggest,
-            letter="D",
-            within={"poll": show.within},
-            began=lambda decision: decision.poll_opened_at,
+            lookup.get_decision,
+            lookup.suggest_decisions,
+            id_prefix="D",
+            related_details={"poll": show.get_decision_details},
+            get_start_time=lambda decision: decision.poll_opened_at,
         ),
         # These values stay raw text, because the valid outcomes and meanings depend on the poll.
         Lookup("designation", lambda ctx, raw, is_key: raw, lookup.suggest_outcomes, str),
         Lookup("meaning", lambda ctx, raw, is_key: raw, lookup.suggest_meanings, str),
     ),
-    listeners={PollEnded: determination.poll_ended, ActionItemChanged: implementation.action_changed},
+    listeners={
+        PollEnded: determination.handle_poll_ended,
+        ActionItemChanged: implementation.handle_action_item_changed,
+    },
     hooks=(
         hooks.inbox(
-            notifications.to_declare,
-            notifications.contested,
-            notifications.questions,
-            notifications.list_inbox_items,
-            precheck=(pending_outcomes.ANY, *decisions.WAITING, action_items.ANY_SUSPENDED),
+            notifications.list_pending_determinations,
+            notifications.list_disputes_and_reviews,
+            notifications.list_status_requests,
+            notifications.list_suspension_reviews,
+            precheck=(
+                pending_outcomes.INBOX_QUERY,
+                *decisions.INBOX_QUERIES,
+                action_items.SUSPENDED_INBOX_QUERY,
+            ),
         ),
         hooks.summary_items(
             {
-                SummarySection.COMING: summaries.coming,
-                SummarySection.TOPICS: summaries.topics,
-                SummarySection.SUMMARY: summaries.summary,
-                SummarySection.CARRIED_OUT: summaries.carried_out,
+                SummarySection.UPCOMING: summaries.list_upcoming_deadlines,
+                SummarySection.AGENDA_ITEMS: summaries.suggest_agenda_items,
+                SummarySection.REPORT_FIGURES: summaries.list_decision_totals,
+                SummarySection.IMPLEMENTATION: summaries.list_implementation_lines,
             }
         ),
-        hooks.minutes_lines({"decision.determined": summaries.minutes_of_outcome}),
-        hooks.calendar_events(summaries.dates),
-        hooks.decision_summary(summaries.summary_of),
-        hooks.group_page(web_pages.newest),
+        hooks.minutes_lines({"decision.determined": summaries.make_outcome_minutes_line}),
+        hooks.calendar_events(summaries.list_calendar_events),
+        hooks.decision_summary(summaries.find_decision_summary),
+        hooks.group_page(web_pages.render_recent_decisions),
     ),
-    powers={
+    privileged_acts={
         "decision.determined": PrivilegedAct(
             lambda n: Plural("{n} outcome declared", "{n} outcomes declared", n=n)
         ),

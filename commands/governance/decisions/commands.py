@@ -17,8 +17,8 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Text
-from commands.governance.decisions.models import Said, read_states
-from commands.governance.decisions.rules import RULINGS, Ruling
+from commands.governance.decisions.models import StatusAssignments, parse_status_assignments
+from commands.governance.decisions.rules import RULING_LABELS, AppealRuling
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.polls.polls import Poll
 
@@ -26,16 +26,16 @@ from storage.polls.polls import Poll
 REQUEST_PROGRESS_JOB: Final = "decision ask"
 
 
-TEXT = 4000
+MAX_TEXT_LENGTH = 4000
 """Maximum length of a rationale, challenge, appeal or minority view, in characters."""
 
 
-def _text(about: Text, label: Text, hint: Text | None = None) -> LongTextParam:
-    return LongTextParam(description=about, label=label, hint=hint, max_length=TEXT)
+def _make_text_param(description: Text, label: Text, hint: Text | None = None) -> LongTextParam:
+    return LongTextParam(description=description, label=label, hint=hint, max_length=MAX_TEXT_LENGTH)
 
 
-_why = _text(Text("your reasons"), Text("Why?"))
-_MEANS = EntityParam(
+_REASONS_PARAM = _make_text_param(Text("your reasons"), Text("Why?"))
+_MEANING_PARAM = EntityParam(
     "meaning",
     description=Text("adopted, not adopted, or an answer"),
     label=Text("What does it mean?"),
@@ -44,7 +44,7 @@ _MEANS = EntityParam(
 """Required when the designation does not itself say whether the proposal is adopted."""
 
 
-class Determine(Command):
+class DetermineOutcome(Command):
     path = "decision determine"
     aliases = ("outcome",)
     description = Text("Declare the outcome of a poll")
@@ -60,12 +60,12 @@ class Determine(Command):
         str, EntityParam("designation", description=Text("the outcome"), label=Text("Outcome"), bare=True)
     ]
     rationale: Annotated[
-        str, _text(Text("your reasons"), Text("Why?"), Text("Say how you weighed the objections."))
+        str, _make_text_param(Text("your reasons"), Text("Why?"), Text("Say how you weighed the objections."))
     ]
-    means: Annotated[str, _MEANS] = ""
+    means: Annotated[str, _MEANING_PARAM] = ""
 
 
-class OfDecision(Command):
+class DecisionCommand(Command):
     """Base class of the commands that act on one decision."""
 
     decision: Annotated[
@@ -74,7 +74,7 @@ class OfDecision(Command):
     ]
 
 
-class Challenge(OfDecision):
+class ChallengeOutcome(DecisionCommand):
     path = "decision challenge"
     aliases = ("outcome challenge",)
     description = Text("Challenge a declared outcome")
@@ -82,10 +82,10 @@ class Challenge(OfDecision):
     example = Text('/decision challenge D-1 "O-2 was never answered"')
     form = FormSpec(Text("Challenge"))
 
-    reason: Annotated[str, _text(Text("what is wrong with it"), Text("What is wrong with it?"))]
+    reason: Annotated[str, _make_text_param(Text("what is wrong with it"), Text("What is wrong with it?"))]
 
 
-class Answer(OfDecision):
+class RespondToChallenge(DecisionCommand):
     path = "decision answer"
     aliases = ("decision keep",)
     description = Text("Answer a challenge: keep the outcome, or change it")
@@ -93,20 +93,20 @@ class Answer(OfDecision):
     example = Text('/decision answer D-1 "O-2 was answered in section 3"')
     form = FormSpec(Text("Keep outcome"), ("designation", "means", "text"))
 
-    text: Annotated[str, _why]
+    text: Annotated[str, _REASONS_PARAM]
     designation: Annotated[
         str, EntityParam("designation", description=Text("another outcome"), label=Text("Outcome"), bare=True)
     ] = ""
-    means: Annotated[str, _MEANS] = ""
+    means: Annotated[str, _MEANING_PARAM] = ""
 
 
-class Accept(OfDecision):
+class AcceptChallengeResponse(DecisionCommand):
     path = "decision accept"
     description = Text("Accept the answer to your challenge")
     example = "/decision accept D-1"
 
 
-class Appeal(OfDecision):
+class AppealOutcome(DecisionCommand):
     path = "decision appeal"
     aliases = ("outcome appeal",)
     description = Text("Appeal against a declared outcome")
@@ -115,17 +115,17 @@ class Appeal(OfDecision):
     form = FormSpec(Text("Appeal"))
 
     reason: Annotated[
-        str, _text(Text("what should be decided instead"), Text("What should be decided instead?"))
+        str, _make_text_param(Text("what should be decided instead"), Text("What should be decided instead?"))
     ]
 
 
-class Sign(OfDecision):
+class SupportAppeal(DecisionCommand):
     path = "decision sign"
     description = Text("Support an appeal")
     example = "/decision sign D-1"
 
 
-class Rule(OfDecision):
+class DecideAppeal(DecisionCommand):
     path = "decision rule"
     description = Text("Decide an appeal, as a neutral facilitator")
     title = Text("Decide the appeal")
@@ -134,30 +134,30 @@ class Rule(OfDecision):
     form = FormSpec(Text("Save"))
 
     disposition: Annotated[
-        Ruling,
+        AppealRuling,
         ChoiceParam(
             description=Text("confirm it, or set it aside"),
             label=Text("What was decided?"),
-            choices=Ruling,
-            labels=RULINGS,
+            choices=AppealRuling,
+            labels=RULING_LABELS,
             # Published appeal procedures use these terms.
-            aliases=((Ruling.CONFIRMED, "confirm, upheld"), (Ruling.SET_ASIDE, "annulled")),
+            aliases=((AppealRuling.CONFIRMED, "confirm, upheld"), (AppealRuling.SET_ASIDE, "annulled")),
         ),
     ]
-    text: Annotated[str, _why]
+    text: Annotated[str, _REASONS_PARAM]
 
 
-class Minority(OfDecision):
+class AddMinorityView(DecisionCommand):
     path = "decision minority"
     description = Text("Add a minority view to a decision")
     title = Text("Add minority view")
     example = Text('/decision minority D-1 "We would have named the islands"')
     form = FormSpec(Text("Save"))
 
-    text: Annotated[str, _text(Text("your view"), Text("What is your view?"))]
+    text: Annotated[str, _make_text_param(Text("your view"), Text("What is your view?"))]
 
 
-class Review(OfDecision):
+class ScheduleReview(DecisionCommand):
     path = "decision review"
     description = Text("Set a date to review a decision")
     title = Text("Set review date")
@@ -167,11 +167,13 @@ class Review(OfDecision):
 
     when: Annotated[
         datetime,
-        DateTimeParam(description=Text("when"), label=Text("When?"), purpose=DayBoundary.START, day=True),
+        DateTimeParam(
+            description=Text("when"), label=Text("When?"), boundary=DayBoundary.START, date_only=True
+        ),
     ]
 
 
-class Supersede(OfDecision):
+class SupersedeDecision(DecisionCommand):
     path = "decision supersede"
     description = Text("Replace a decision by a later one")
     title = Text("Replace")
@@ -187,7 +189,7 @@ class Supersede(OfDecision):
     ]
 
 
-class Status(OfDecision):
+class UpdateImplementationStatus(DecisionCommand):
     path = "decision status"
     aliases = ("decision statut", "decision followup", "followup")
     description = Text("Say how far a decision is carried out")
@@ -197,11 +199,11 @@ class Status(OfDecision):
     form = FormSpec(Text("Save"), ("state", "note"))
 
     state: Annotated[
-        Said,
+        StatusAssignments,
         CustomParam(
             description=Text("how far it is"),
             label=Text("How far is it?"),
-            parse=read_states,
+            parse=parse_status_assignments,
             hint=Text("Write done, under way, passed on or stopped."),
             max_length=2000,
             syntax=Syntax.KEYWORD,
@@ -212,7 +214,7 @@ class Status(OfDecision):
     ] = ""
 
 
-class Show(OfDecision):
+class ShowDecision(DecisionCommand):
     path = "decision show"
     description = Text("Show a decision")
     permission = Permission.ANYONE
@@ -221,7 +223,7 @@ class Show(OfDecision):
     entry_points = (Page("D-"), Modal())
 
 
-class List(Command):
+class ListDecisions(Command):
     path = "decision list"
     aliases = ("decisions",)
     description = Text("Show the decisions of the group")
@@ -237,7 +239,7 @@ class List(Command):
             description=Text("only those that are so"),
             choices=DecisionStatus,
             labels=(
-                (DecisionStatus.STANDS, Text("in force")),
+                (DecisionStatus.IN_FORCE, Text("in force")),
                 (DecisionStatus.CHALLENGED, Text("challenged", context="decisions")),
                 (DecisionStatus.ANSWERED, Text("answered after a challenge")),
                 (DecisionStatus.APPEALED, Text("appealed", context="decisions")),
@@ -250,14 +252,14 @@ class List(Command):
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
-class ActionChoice(StrEnum):
+class SuspendedItemChoice(StrEnum):
     """A facilitator's choice about the action items of a decision that is no longer in force."""
 
     CANCEL = "cancel"
     KEEP = "keep"
 
 
-class ReviewActions(Command):
+class ReviewSuspendedItems(Command):
     path = "decision actions"
     description = Text("Cancel or keep the action items of a former decision")
     permission = Permission.FACILITATOR
@@ -265,11 +267,14 @@ class ReviewActions(Command):
 
     decision: Annotated[Decision, EntityParam("decision", description=Text("which decision"))]
     choice: Annotated[
-        ActionChoice,
+        SuspendedItemChoice,
         ChoiceParam(
             description=Text("cancel or keep"),
             label=Text("Open action items"),
-            choices=ActionChoice,
-            labels=((ActionChoice.CANCEL, Text("Cancel them")), (ActionChoice.KEEP, Text("Keep them"))),
+            choices=SuspendedItemChoice,
+            labels=(
+                (SuspendedItemChoice.CANCEL, Text("Cancel them")),
+                (SuspendedItemChoice.KEEP, Text("Keep them")),
+            ),
         ),
     ]

@@ -5,10 +5,10 @@ from __future__ import annotations
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
 from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB
-from commands.governance.decisions.handlers.appeals import update_appeal_status
-from commands.governance.decisions.handlers.implementation import ask_for_progress, needs_follow_up
-from commands.governance.decisions.lookup import history_of, list_current_appeals
-from commands.governance.decisions.rules import FOLLOW_UP_EVERY
+from commands.governance.decisions.handlers.appeals import update_decision_status
+from commands.governance.decisions.handlers.implementation import needs_follow_up, request_status_update
+from commands.governance.decisions.lookup import list_current_appeals, load_implementation_history
+from commands.governance.decisions.rules import STATUS_UPDATE_INTERVAL
 from storage import audit
 from storage.decisions import appeals, implementation
 from storage.decisions.appeals import AppealStatus
@@ -18,18 +18,18 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 
-def request_progress_report(ctx: CommandContext[UnitOfWork], whole: Decision) -> None:
+def request_progress_report(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Ask the facilitators for an implementation update after a quarter without one.
 
     The job repeats until the decision needs no more follow-up or the group is closed.
     """
-    is_closed = people.get_group(ctx.tx, whole.group_id).stage is GroupStatus.CLOSED
-    history = history_of(ctx.tx, whole)
-    if is_closed or not needs_follow_up(whole, history, history.progress(ctx.now)):
-        implementation.ask(ctx.tx, whole.id, None)
+    is_closed = people.get_group(ctx.tx, decision.group_id).status is GroupStatus.CLOSED
+    history = load_implementation_history(ctx.tx, decision)
+    if is_closed or not needs_follow_up(decision, history, history.compute_progress(ctx.now)):
+        implementation.request_status_update(ctx.tx, decision.id, None)
     else:
-        ask_for_progress(ctx, whole, again=True)
-        outbox.schedule_job(ctx.tx, REQUEST_PROGRESS_JOB, whole.key, ctx.now + FOLLOW_UP_EVERY)
+        request_status_update(ctx, decision, repeat=True)
+        outbox.schedule_job(ctx.tx, REQUEST_PROGRESS_JOB, decision.key, ctx.now + STATUS_UPDATE_INTERVAL)
 
 
 def lapse_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
@@ -37,6 +37,6 @@ def lapse_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     tx = ctx.tx
     for case in list_current_appeals(tx, decision):
         if case.state == AppealStatus.GATHERING:
-            seq = audit.log_event(ctx, "decision.lapsed", decision, by=None)
-            appeals.move(tx, case.id, AppealStatus.LAPSED, None)
-            update_appeal_status(ctx, decision, seq)
+            seq = audit.log_event(ctx, "decision.lapsed", decision, actor=None)
+            appeals.set_case_status(tx, case.id, AppealStatus.LAPSED, None)
+            update_decision_status(ctx, decision, seq)

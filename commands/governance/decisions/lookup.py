@@ -12,9 +12,13 @@ from bot.i18n import Text
 from bot.models.charter_values import AppealStage
 from bot.models.interactions import Suggestion, SystemActor
 from bot.parse.tokenizer import parse_item_id
-from bot.parse.values import uses_keys
-from commands.governance.decisions.models import WHOLE, History
-from commands.governance.decisions.rules import OUTCOMES, bodies, why_excluded
+from bot.parse.values import uses_entity_keys
+from commands.governance.decisions.models import NO_ITEM, ImplementationHistory
+from commands.governance.decisions.rules import (
+    DEFAULT_DESIGNATIONS,
+    find_exclusion_reason,
+    list_appeal_stages,
+)
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
 from commands.polls.api.opening import group_rules
@@ -29,14 +33,14 @@ from storage.polls import closed, polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-SUGGESTED = 25
+MAX_SUGGESTIONS = 25
 
 
 ADOPTED, NOT_ADOPTED = "adopted", "not adopted"
 """The meanings that can be chosen when a designation does not imply one."""
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Decision:
+def get_decision(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Decision:
     """Return the decision that a key, its short id or its poll's short id refers to.
 
     Users can reach only the current group's decisions. A job can reach any group's, and locks that group
@@ -45,111 +49,126 @@ def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Decision:
     Raises:
         CommandError: There is no such decision.
     """
-    is_job = ctx.request.actor is SystemActor.CLOCK
+    is_job = ctx.request.actor is SystemActor.SCHEDULER
     if is_key or is_job:
-        decision = decisions.by_key(ctx.tx, typed)
-    elif typed.strip()[:1] in "pP":
-        decision = decisions.of_poll_number(ctx.tx, ctx.group.id, *parse_item_id(typed, "p"))
+        decision = decisions.find_by_key(ctx.tx, raw)
+    elif raw.strip()[:1] in "pP":
+        decision = decisions.find_by_poll_number(ctx.tx, ctx.group.id, *parse_item_id(raw, "p"))
     else:
-        decision = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_item_id(typed, "d"))
+        decision = decisions.find_by_number(ctx.tx, ctx.group.id, *parse_item_id(raw, "d"))
     if decision is None or not (is_job or decision.group_id == ctx.group.id):
         raise not_found(Text("There is no such decision here."))
     if is_job:
         people.lock_group(ctx.tx, decision.group_id)
-        decision = decisions.by_key(ctx.tx, typed) or decision
+        decision = decisions.find_by_key(ctx.tx, raw) or decision
     return decision
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_decisions(
+    ctx: CommandContext[UnitOfWork], raw: str, accepts: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest the group's recent decisions that match the input, newest first."""
     if ctx.group_or_none is None:
         return ()
-    newest = closed.decided(ctx.tx, ctx.group.id, "", 4 * SUGGESTED)
+    newest = closed.list_decided(ctx.tx, ctx.group.id, "", 4 * MAX_SUGGESTIONS)
     rows = {row.decision.id: row for row in newest if row.decision}
     candidates = [row.decision for row in newest if row.decision]
     matches = filter_matches(
-        candidates, typed, suits, lambda decision: f"{decision.short} {decision.question}"
+        candidates, raw, accepts, lambda decision: f"{decision.short_id} {decision.question}"
     )
     return [
         Suggestion(
-            decision.short,
-            cards.line(decision, results.get_outcome(ctx.tx, rows[decision.id], public=ctx.is_outside)),
+            decision.short_id,
+            cards.format_decision_line(
+                decision, results.get_outcome(ctx.tx, rows[decision.id], public=ctx.is_outsider)
+            ),
         )
-        for decision in matches[:SUGGESTED]
+        for decision in matches[:MAX_SUGGESTIONS]
     ]
 
 
 def suggest_outcomes(
-    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], raw: str, accepts: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest the designations that the poll's votes and objections do not contradict."""
-    poll = _poll_given(ctx)
-    outcomes = possible_outcomes(ctx.tx, poll) if poll is not None and poll.result else OUTCOMES
-    query = normalize_name(typed)
+    poll = _find_named_poll(ctx)
+    outcomes = (
+        list_supported_designations(ctx.tx, poll)
+        if poll is not None and poll.result
+        else DEFAULT_DESIGNATIONS
+    )
+    query = normalize_name(raw)
     return [
-        Suggestion(outcome, results.outcome_name(outcome))
+        Suggestion(outcome, results.format_consensus_level(outcome))
         for outcome in outcomes
-        if query in normalize_name(outcome) and suits(outcome)
+        if query in normalize_name(outcome) and accepts(outcome)
     ]
 
 
 def suggest_meanings(
-    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+    ctx: CommandContext[UnitOfWork], raw: str, accepts: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest meanings, such as "adopted", for designations that do not imply one."""
-    poll, query = _poll_given(ctx), normalize_name(typed)
-    meanings = _open_meanings(ctx, poll) if poll is not None and poll.result else (ADOPTED, NOT_ADOPTED)
+    poll, query = _find_named_poll(ctx), normalize_name(raw)
+    meanings = _list_meanings(ctx, poll) if poll is not None and poll.result else (ADOPTED, NOT_ADOPTED)
     return [
-        Suggestion(meaning, results.outcome_name(meaning))
+        Suggestion(meaning, results.format_consensus_level(meaning))
         for meaning in meanings
-        if query in normalize_name(meaning) and suits(meaning)
+        if query in normalize_name(meaning) and accepts(meaning)
     ]
 
 
-def _open_meanings(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[str, ...]:
-    per_outcome = (determination.meanings(poll, outcome) for outcome in possible_outcomes(ctx.tx, poll))
+def _list_meanings(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[str, ...]:
+    per_outcome = (
+        determination.list_possible_meanings(poll, outcome)
+        for outcome in list_supported_designations(ctx.tx, poll)
+    )
     return tuple(dict.fromkeys(meaning for choices in per_outcome for meaning in choices))
 
 
-def _poll_given(ctx: CommandContext[UnitOfWork]) -> Poll | None:
+def _find_named_poll(ctx: CommandContext[UnitOfWork]) -> Poll | None:
     """Return the poll that the request names, directly or through its decision, or None."""
-    arguments = ctx.request.given
+    arguments = ctx.request.arguments
     for name in ("poll", "decision"):
         if ctx.group_or_none is not None and (raw := arguments.get(name)):
-            is_key = uses_keys(ctx.request) or raw.startswith(KEY_MARK)
+            is_key = uses_entity_keys(ctx.request) or raw.startswith(KEY_MARK)
             try:
-                entity = ctx.registry.entities[name].find(ctx, raw.removeprefix(KEY_MARK), is_key)
+                entity = ctx.registry.entities[name].get(ctx, raw.removeprefix(KEY_MARK), is_key)
             except CommandError:
                 return None
-            return get_poll(ctx.tx, entity) if isinstance(entity, Decision) else entity
+            return get_decision_poll(ctx.tx, entity) if isinstance(entity, Decision) else entity
     return None
 
 
-def get_poll(tx: UnitOfWork, decision: Decision) -> Poll:
+def get_decision_poll(tx: UnitOfWork, decision: Decision) -> Poll:
     """Return the poll that led to a decision."""
     poll = polls.find_in_any_group(tx, decision.poll_key)
     assert poll is not None, "a poll is never deleted"
     return poll
 
 
-def known_outcomes(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
+def list_designations(tx: UnitOfWork, poll: Poll) -> tuple[str, ...]:
     """List the designations that the poll's rules allow, or the tied options after a tie."""
-    return determination.tied_answers(poll) or group_rules.terms_of(tx, poll).designations or OUTCOMES
+    return (
+        determination.list_casting_vote_options(poll)
+        or group_rules.get_poll_policy(tx, poll).designations
+        or DEFAULT_DESIGNATIONS
+    )
 
 
-def possible_outcomes(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
+def list_supported_designations(tx: UnitOfWork, poll: Poll) -> Sequence[str]:
     """List the poll's designations that its votes and objections do not contradict."""
-    designations, evidence = known_outcomes(tx, poll), determination.evidence(tx, poll)
+    designations, evidence = list_designations(tx, poll), determination.collect_evidence(tx, poll)
     return [
         designation
         for designation in designations
-        if why_excluded(designation, designations, evidence) is None
+        if find_exclusion_reason(designation, designations, evidence) is None
     ]
 
 
 def list_current_appeals(tx: UnitOfWork, decision: Decision) -> list[AppealCase]:
     """List the challenges and appeals against a decision's current outcome."""
-    return appeals.current(appeals.list_for_decision(tx, decision.id))
+    return appeals.filter_current_cases(appeals.list_for_decision(tx, decision.id))
 
 
 def list_own_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> list[AppealCase]:
@@ -159,14 +178,14 @@ def list_own_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> lis
     ]
 
 
-def is_awaiting_acceptance(contest: AppealCase) -> bool:
+def is_awaiting_acceptance(case: AppealCase) -> bool:
     """Return whether a challenge has a response that its author has neither accepted nor appealed."""
-    return contest.state in (AppealStatus.KEPT, AppealStatus.CHANGED) and not contest.settled
+    return case.state in (AppealStatus.MAINTAINED, AppealStatus.CHANGED) and not case.settled
 
 
-def filter_open_appeals(rows: Iterable[AppealCase]) -> list[AppealCase]:
+def filter_open_appeals(cases: Iterable[AppealCase]) -> list[AppealCase]:
     """Return the challenges and appeals that are awaiting a response or a ruling."""
-    return [case for case in rows if case.state == AppealStatus.OPEN and not case.settled]
+    return [case for case in cases if case.state == AppealStatus.OPEN and not case.settled]
 
 
 def find_next_appeal_stage(tx: UnitOfWork, decision: Decision) -> tuple[int, AppealStage] | None:
@@ -174,9 +193,9 @@ def find_next_appeal_stage(tx: UnitOfWork, decision: Decision) -> tuple[int, App
 
     No appeal body is asked twice.
     """
-    stages = bodies(group_rules.terms_of(tx, get_poll(tx, decision)).ladder)
+    stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).ladder)
     levels = [
-        case.step
+        case.level
         for case in list_current_appeals(tx, decision)
         if case.state in (AppealStatus.CONFIRMED, AppealStatus.OPEN)
     ]
@@ -189,36 +208,45 @@ def can_appeal_further(tx: UnitOfWork, decision: Decision) -> bool:
     return find_next_appeal_stage(tx, decision) is not None
 
 
-def whole_of(tx: UnitOfWork, decision: Decision) -> Decision | None:
+def find_parent_decision(tx: UnitOfWork, decision: Decision) -> Decision | None:
     """Return the decision on the multipart poll that an item's decision belongs to.
 
     Returns:
         The given decision if it is not about an item. None while other items have no outcome yet.
     """
-    return decisions.find_by_number(tx, decision.group_id, decision.number) if decision.part else decision
+    return (
+        decisions.find_by_number(tx, decision.group_id, decision.number) if decision.item_number else decision
+    )
 
 
-def history_of(tx: UnitOfWork, whole: Decision) -> History:
+def load_implementation_history(tx: UnitOfWork, decision: Decision) -> ImplementationHistory:
     """Load the status updates and action item events of a top-level decision."""
     action_items = {
         action_item.number: action_item
-        for action_item in implementation.actions(tx, whole.group_id, whole.poll_id)
+        for action_item in implementation.list_follow_up_items(tx, decision.group_id, decision.poll_id)
     }
-    events: list[implementation.Update | ActionItemEvent] = [
-        *implementation.updates(tx, whole.group_id, whole.number),
-        *(implementation.action_steps(tx, whole.group_id, whole.poll_id) if action_items else ()),
+    events: list[implementation.StatusUpdate | ActionItemEvent] = [
+        *implementation.list_status_updates(tx, decision.group_id, decision.number),
+        *(
+            implementation.list_follow_up_events(tx, decision.group_id, decision.poll_id)
+            if action_items
+            else ()
+        ),
     ]
-    item_decisions = decisions.of_parts(tx, whole.poll_id)
-    titles = implementation.part_titles(tx, whole.poll_id) if item_decisions else {}
+    item_decisions = decisions.list_for_items(tx, decision.poll_id)
+    titles = implementation.get_item_titles(tx, decision.poll_id) if item_decisions else {}
     adopted = {
-        item_decision.part
-        for item_decision in item_decisions or (whole,)
+        item_decision.item_number
+        for item_decision in item_decisions or (decision,)
         if item_decision.adopted and item_decision.state != DecisionStatus.SET_ASIDE
     }
-    in_order = [number for number in titles or (WHOLE,) if number in adopted]
+    in_order = [number for number in titles or (NO_ITEM,) if number in adopted]
     superseded_at = {  # A decision that is superseded in full keeps its history.
-        item_decision.part: item_decision.changed_at
+        item_decision.item_number: item_decision.changed_at
         for item_decision in item_decisions
-        if item_decision.replaced_by and (whole.is_in_force or item_decision.changed_seq != whole.changed_seq)
+        if item_decision.replaced_by
+        and (decision.is_in_force or item_decision.changed_seq != decision.changed_seq)
     }
-    return History(titles, in_order, superseded_at, sorted(events, key=lambda event: event.seq), action_items)
+    return ImplementationHistory(
+        titles, in_order, superseded_at, sorted(events, key=lambda event: event.seq), action_items
+    )

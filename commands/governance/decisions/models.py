@@ -20,17 +20,17 @@ from bot.frozen import frozen
 from bot.i18n import Text
 from bot.i18n.input_words import compile_localized, keyword_set, matches_text
 from commands.polls.api.results import item_lists
-from storage.action_items import ActionItemEvent, ActionView, as_it_was
-from storage.decisions.implementation import Update
+from storage.action_items import ActionItemEvent, ActionItemView, get_past_state
+from storage.decisions.implementation import StatusUpdate
 
 
 class ImplementationStatus(StrEnum):
     """The extent to which a decision, or one of its items, has been implemented."""
 
-    DONE = "done"
-    UNDER_WAY = "under-way"
-    PASSED_ON = "passed-on"
-    STOPPED = "stopped"
+    IMPLEMENTED = "done"
+    IN_PROGRESS = "under-way"
+    REFERRED = "passed-on"
+    DISCONTINUED = "stopped"
     NOT_STARTED = "not-started"
     PARTLY_IMPLEMENTED = "partly-implemented"
     """Derived from the statuses of a decision's items. It cannot be set directly."""
@@ -38,95 +38,108 @@ class ImplementationStatus(StrEnum):
     @property
     def is_open(self) -> bool:
         """Whether work remains, because it has not started or is in progress."""
-        return self in (ImplementationStatus.NOT_STARTED, ImplementationStatus.UNDER_WAY)
+        return self in (ImplementationStatus.NOT_STARTED, ImplementationStatus.IN_PROGRESS)
 
 
-SETTABLE: Final = {
-    ImplementationStatus.DONE: Text("Done", context="decision"),
-    ImplementationStatus.UNDER_WAY: Text("Under way"),
-    ImplementationStatus.PASSED_ON: Text("Passed on"),
-    ImplementationStatus.STOPPED: Text("Stopped"),
+SETTABLE_STATUS_LABELS: Final = {
+    ImplementationStatus.IMPLEMENTED: Text("Done", context="decision"),
+    ImplementationStatus.IN_PROGRESS: Text("Under way"),
+    ImplementationStatus.REFERRED: Text("Passed on"),
+    ImplementationStatus.DISCONTINUED: Text("Stopped"),
     ImplementationStatus.NOT_STARTED: Text("Not started"),
 }
-LABELS: Final = {**SETTABLE, ImplementationStatus.PARTLY_IMPLEMENTED: Text("Partly implemented")}
-_STATES: Final = ChoiceParam(
+STATUS_LABELS: Final = {
+    **SETTABLE_STATUS_LABELS,
+    ImplementationStatus.PARTLY_IMPLEMENTED: Text("Partly implemented"),
+}
+_STATUS_PARAM: Final = ChoiceParam(
     description=Text("how far it is"),
     choices=ImplementationStatus,
-    labels=tuple(SETTABLE.items()),
+    labels=tuple(SETTABLE_STATUS_LABELS.items()),
     aliases=(
-        (ImplementationStatus.DONE, "finished, complete, completed, implemented, closed, close"),
-        (ImplementationStatus.UNDER_WAY, "underway, in progress, started, ongoing, doing, wip"),
+        (ImplementationStatus.IMPLEMENTED, "finished, complete, completed, implemented, closed, close"),
+        (ImplementationStatus.IN_PROGRESS, "underway, in progress, started, ongoing, doing, wip"),
         (
-            ImplementationStatus.PASSED_ON,
+            ImplementationStatus.REFERRED,
             "handed over, handed on, forwarded, referred, reported, reported back",
         ),
-        (ImplementationStatus.STOPPED, "cancelled, canceled, abandoned, dropped"),
+        (ImplementationStatus.DISCONTINUED, "cancelled, canceled, abandoned, dropped"),
         (ImplementationStatus.NOT_STARTED, "planned, todo, to do"),
     ),
 )
 
 # Parsing status updates
 
-NOTHING_NEW: Final = "nothing new"
-OTHERS: Final = "others"
-_WHICH_PARTS: Final = Text("Which parts? Write numbers, such as 2, 5, 12 to 15.")
-Said = tuple[tuple[ImplementationStatus, str], ...]
+NO_CHANGE_KEYWORD: Final = "nothing new"
+REMAINING_ITEMS: Final = "others"
+_ITEM_NUMBERS_ERROR: Final = Text("Which parts? Write numbers, such as 2, 5, 12 to 15.")
+StatusAssignments = tuple[tuple[ImplementationStatus, str], ...]
 """Pairs of a status and the items that it applies to. An empty tuple means that nothing has changed.
 
 The items are a list of numbers as text, `REMAINING_ITEMS`, or "" for the entire decision.
 """
-_UNCHANGED: Final = keyword_set("nothing new, unchanged, no change, no news")
-_ALL: Final = keyword_set("all, all parts, everything")
-_MARKS: Final = str.maketrans("、，،；؛：＝", ",,,;;:=")
-_ITEMS: Final = r"[|;\n]|(?<=[^\W\d]),|,(?=\s*(?!{and}\b)[^\W\d])"
+_NO_CHANGE_KEYWORDS: Final = keyword_set("nothing new, unchanged, no change, no news")
+_ALL_ITEMS_KEYWORDS: Final = keyword_set("all, all parts, everything")
+_TO_ASCII_PUNCTUATION: Final = str.maketrans("、，،；؛：＝", ",,,;;:=")
+_ASSIGNMENT_SEPARATOR: Final = r"[|;\n]|(?<=[^\W\d]),|,(?=\s*(?!{and}\b)[^\W\d])"
 """Not every comma separates assignments, as in `done 1, 2, under way 3`."""
-_NUMBERS: Final = (
+_ITEM_NUMBERS_PATTERN: Final = (
     r"(?:(?:{part}s?|{recommendation}s?) )?(\d(?:[\d\s.,&–—-]|\b(?:{to}|{through}|{and}|[àaey]|al|et)\b)*)"
 )
 
 
-def read_states(typed: str) -> Said:
+def parse_status_assignments(raw: str) -> StatusAssignments:
     """Parse a status update such as `done`, `nothing new` or `done = 16 to 18 | under way = others`.
 
     Raises:
         ParseError: A status is unknown, or it is unclear which items it applies to.
     """
-    typed = re.sub(r"(?i)\b[pd]-[0-9]+\.(?=[0-9])", "", typed).translate(_MARKS).strip()
-    if typed.casefold() in _UNCHANGED or matches_text(typed, "Nothing new"):
+    raw = re.sub(r"(?i)\b[pd]-[0-9]+\.(?=[0-9])", "", raw).translate(_TO_ASCII_PUNCTUATION).strip()
+    if raw.casefold() in _NO_CHANGE_KEYWORDS or matches_text(raw, "Nothing new"):
         return ()
     assignments = tuple(
-        _read_item(clause.strip()) for clause in compile_localized(_ITEMS).split(typed) if clause.strip()
+        _parse_assignment(clause.strip())
+        for clause in compile_localized(_ASSIGNMENT_SEPARATOR).split(raw)
+        if clause.strip()
     )
     if not assignments or (len(assignments) > 1 and not all(items for _, items in assignments)):
-        raise ParseError(_WHICH_PARTS)
-    if sum(items == OTHERS for _, items in assignments) > 1:
+        raise ParseError(_ITEM_NUMBERS_ERROR)
+    if sum(items == REMAINING_ITEMS for _, items in assignments) > 1:
         raise ParseError(Text("Only one state can be for the others."))
     return assignments
 
 
-def _read_item(item: str) -> tuple[ImplementationStatus, str]:
+def _parse_assignment(clause: str) -> tuple[ImplementationStatus, str]:
     """Parse one status and its items, which may be given in either order."""
-    if (status := _STATES.meant(item)) in SETTABLE:
+    if (status := _STATUS_PARAM.find_choice(clause)) in SETTABLE_STATUS_LABELS:
         return ImplementationStatus(status), ""
-    for gap in re.finditer(r"\s*[=:]\s*|\s+", item):
-        left, right = item[: gap.start()], item[gap.end() :]
+    for gap in re.finditer(r"\s*[=:]\s*|\s+", clause):
+        left, right = clause[: gap.start()], clause[gap.end() :]
         for word, raw_items in ((left, right), (right, left)):
-            status = candidate if (candidate := _STATES.meant(word)) in SETTABLE else None
-            if status and (items := _read_parts(raw_items)):
+            status = (
+                candidate
+                if (candidate := _STATUS_PARAM.find_choice(word)) in SETTABLE_STATUS_LABELS
+                else None
+            )
+            if status and (items := _parse_item_numbers(raw_items)):
                 return ImplementationStatus(status), items
             if status and gap[0].strip():
-                raise ParseError(_WHICH_PARTS)
-    word = re.sub(r"[=:].*|\s\d.*", "", item, flags=re.DOTALL).strip()
+                raise ParseError(_ITEM_NUMBERS_ERROR)
+    word = re.sub(r"[=:].*|\s\d.*", "", clause, flags=re.DOTALL).strip()
     raise ParseError(
-        Text("“{typed}” is no state. Write done, under way, passed on or stopped.", typed=word or item)
+        Text("“{typed}” is no state. Write done, under way, passed on or stopped.", typed=word or clause)
     )
 
 
-def _read_parts(which: str) -> str:
+def _parse_item_numbers(raw: str) -> str:
     """Return a normalised list of item numbers, `REMAINING_ITEMS`, or "" if the text is neither."""
-    if which and (item_lists.means_others(which) or matches_text(which, OTHERS) or which.casefold() in _ALL):
-        return OTHERS
-    numbers = compile_localized(_NUMBERS).fullmatch(which)
+    if raw and (
+        item_lists.is_remaining_items(raw)
+        or matches_text(raw, REMAINING_ITEMS)
+        or raw.casefold() in _ALL_ITEMS_KEYWORDS
+    ):
+        return REMAINING_ITEMS
+    numbers = compile_localized(_ITEM_NUMBERS_PATTERN).fullmatch(raw)
     return (
         compile_localized(r"\s{and}\s").sub(", ", compile_localized(r"\s{to}\s").sub("-", numbers[1]))
         if numbers
@@ -136,180 +149,193 @@ def _read_parts(which: str) -> str:
 
 # Deriving progress from the audit log
 
-WHOLE: Final = ""
+NO_ITEM: Final = ""
 """The item number that stands for an entire decision."""
 
 
 @frozen
-class PartProgress:
+class ItemProgress:
     """The implementation progress of one item of a decision."""
 
-    state: ImplementationStatus = ImplementationStatus.NOT_STARTED
-    since: datetime | None = None
+    status: ImplementationStatus = ImplementationStatus.NOT_STARTED
+    updated_at: datetime | None = None
     """The time of the latest status update or action item that affected the item."""
     note: str = ""
-    actions: tuple[ActionView, ...] = ()
+    action_items: tuple[ActionItemView, ...] = ()
     """The item's open action items, earliest due date first."""
-    may_be_done: bool = False
+    needs_confirmation: bool = False
     """Whether its last action item is complete and no facilitator has updated the status since."""
 
 
 @frozen
-class Progress:
+class ImplementationProgress:
     """A snapshot of a decision's implementation at one point in time."""
 
-    at: datetime
-    parts: Mapping[str, PartProgress]
+    as_of: datetime
+    items: Mapping[str, ItemProgress]
     """The adopted items by number, in order. Empty if there is nothing to implement."""
-    late: tuple[tuple[str, ActionView], ...] = ()
+    overdue: tuple[tuple[str, ActionItemView], ...] = ()
     """Overdue action items, each with its item number, or with `NO_ITEM` if it concerns all items."""
     updated_at: datetime | None = None
     """The time of the latest status update, including one that reported no change."""
     note: str = ""
     """The note of the latest status update."""
 
-    def numbers(self, state: ImplementationStatus) -> list[str]:
+    def list_item_numbers(self, status: ImplementationStatus) -> list[str]:
         """List the numbers of the items that have a given status."""
-        return [number for number, item in self.parts.items() if item.state is state]
+        return [number for number, item in self.items.items() if item.status is status]
 
     @property
     def is_open(self) -> bool:
         """Whether any item has not started or is in progress."""
-        return any(item.state.is_open for item in self.parts.values())
+        return any(item.status.is_open for item in self.items.values())
 
     @property
-    def is_followed(self) -> bool:
+    def is_tracked(self) -> bool:
         """Whether a status update or an action item has affected it. Many decisions need no work."""
-        return bool(self.parts and self.late) or any(item.since for item in self.parts.values())
+        return bool(self.items and self.overdue) or any(item.updated_at for item in self.items.values())
 
     @property
-    def state(self) -> ImplementationStatus:
+    def status(self) -> ImplementationStatus:
         """The overall status: open while any item is open, and implemented only if every item is."""
-        statuses = {item.state for item in self.parts.values()}
+        statuses = {item.status for item in self.items.values()}
         if self.is_open:
             return (
                 ImplementationStatus.NOT_STARTED
                 if statuses == {ImplementationStatus.NOT_STARTED}
-                else ImplementationStatus.UNDER_WAY
+                else ImplementationStatus.IN_PROGRESS
             )
-        if ImplementationStatus.DONE in statuses:
+        if ImplementationStatus.IMPLEMENTED in statuses:
             return (
-                ImplementationStatus.DONE if len(statuses) == 1 else ImplementationStatus.PARTLY_IMPLEMENTED
+                ImplementationStatus.IMPLEMENTED
+                if len(statuses) == 1
+                else ImplementationStatus.PARTLY_IMPLEMENTED
             )
         return (
-            ImplementationStatus.PASSED_ON
-            if ImplementationStatus.PASSED_ON in statuses
-            else ImplementationStatus.STOPPED
+            ImplementationStatus.REFERRED
+            if ImplementationStatus.REFERRED in statuses
+            else ImplementationStatus.DISCONTINUED
         )
 
 
 @frozen
-class History:
+class ImplementationHistory:
     """The audit log's account of the work on one decision, from which all progress is derived."""
 
-    titles: Mapping[str, str]
+    item_titles: Mapping[str, str]
     """Titles of all items by number, including those not adopted. Empty for a decision without items."""
-    adopted: Sequence[str]
-    replaced: Mapping[str, datetime]
+    adopted_items: Sequence[str]
+    superseded_at: Mapping[str, datetime]
     """The time at which each individually superseded item stopped counting, by item number."""
-    steps: Sequence[Update | ActionItemEvent]
+    events: Sequence[StatusUpdate | ActionItemEvent]
     """Status updates and action item events, oldest first."""
-    actions: Mapping[int, ActionView]
+    action_items: Mapping[int, ActionItemView]
     """The decision's action items by number."""
 
-    def progress(self, at: datetime) -> Progress:
+    def compute_progress(self, as_of: datetime) -> ImplementationProgress:
         """Replay the events up to a given time and return the resulting progress.
 
         An action item can only move its item from "not started" to "in progress". Facilitators set every
         other status.
         """
-        superseded = {number for number, when in self.replaced.items() if when <= at}
-        reported = {number: PartProgress() for number in self.adopted if number not in superseded}
+        superseded = {number for number, when in self.superseded_at.items() if when <= as_of}
+        reported = {number: ItemProgress() for number in self.adopted_items if number not in superseded}
         reported_seq = dict.fromkeys(reported, 0)
         started: dict[int, ActionItemEvent] = {}
         ended: dict[int, ActionItemEvent] = {}
-        last_update: Update | None = None
-        for event in (event for event in self.steps if event.at <= at):
-            if isinstance(event, Update):
-                last_update, statuses = event, self._states(event)
+        last_update: StatusUpdate | None = None
+        for event in (event for event in self.events if event.created_at <= as_of):
+            if isinstance(event, StatusUpdate):
+                last_update, statuses = event, self._parse_statuses(event)
                 for number in reported.keys() & statuses.keys():
-                    reported[number] = PartProgress(statuses[number], event.at, event.note)
+                    reported[number] = ItemProgress(statuses[number], event.created_at, event.note)
                     reported_seq[number] = event.seq
                 answered = statuses or reported  # A report of no change covers every item.
                 ended = {
-                    number: done._replace(kind="") if self._part_of(number) in answered else done
+                    number: done._replace(kind="") if self._get_item_number(number) in answered else done
                     for number, done in ended.items()
                 }
             elif event.kind == "action.done":
                 ended.setdefault(event.number, event)
-            elif not event.is_move:
+            elif not event.is_reschedule:
                 ended.pop(event.number, None)
                 started.pop(event.number, None)
                 if event.kind != "action.dropped":
                     started[event.number] = event
-        moves = [event for event in self.steps if isinstance(event, ActionItemEvent) and event.is_move]
+        moves = [event for event in self.events if isinstance(event, ActionItemEvent) and event.is_reschedule]
         still_open = sorted(
-            (as_it_was(self.actions[number], moves, at) for number in started.keys() - ended.keys()),
+            (
+                get_past_state(self.action_items[number], moves, as_of)
+                for number in started.keys() - ended.keys()
+            ),
             key=lambda action_item: (
                 action_item.due_at is None,
-                action_item.due_at or at,
+                action_item.due_at or as_of,
                 action_item.number,
             ),
         )
         items = {}
         for number, item in reported.items():
             open_for_item = tuple(
-                action_item for action_item in still_open if self._part_of(action_item.number) == number
+                action_item
+                for action_item in still_open
+                if self._get_item_number(action_item.number) == number
             )
             start_times = [
-                event.at
+                event.created_at
                 for event in started.values()
-                if self._part_of(event.number) == number and event.seq > reported_seq[number]
+                if self._get_item_number(event.number) == number and event.seq > reported_seq[number]
             ]
-            if item.state.is_open and (
-                start_times or (open_for_item and item.state is ImplementationStatus.NOT_STARTED)
+            if item.status.is_open and (
+                start_times or (open_for_item and item.status is ImplementationStatus.NOT_STARTED)
             ):
                 item = replace(
-                    item, state=ImplementationStatus.UNDER_WAY, since=max(start_times, default=item.since)
+                    item,
+                    status=ImplementationStatus.IN_PROGRESS,
+                    updated_at=max(start_times, default=item.updated_at),
                 )
             is_unanswered = any(
-                event.kind and self._part_of(event.number) == number for event in ended.values()
+                event.kind and self._get_item_number(event.number) == number for event in ended.values()
             )
             needs_confirmation = (
-                is_unanswered and not open_for_item and item.state is ImplementationStatus.UNDER_WAY
+                is_unanswered and not open_for_item and item.status is ImplementationStatus.IN_PROGRESS
             )
-            items[number] = replace(item, actions=open_for_item, may_be_done=needs_confirmation)
-        open_numbers = {number for number, item in items.items() if item.state.is_open}
+            items[number] = replace(item, action_items=open_for_item, needs_confirmation=needs_confirmation)
+        open_numbers = {number for number, item in items.items() if item.status.is_open}
         overdue = tuple(
             (number, action_item)
             for action_item in still_open
-            if action_item.due_at is not None and action_item.due_at <= at
-            if (number := self._part_of(action_item.number)) in open_numbers
-            or (number == WHOLE and open_numbers)
+            if action_item.due_at is not None and action_item.due_at <= as_of
+            if (number := self._get_item_number(action_item.number)) in open_numbers
+            or (number == NO_ITEM and open_numbers)
         )
-        return Progress(
-            at,
+        return ImplementationProgress(
+            as_of,
             items,
             overdue,
-            last_update.at if last_update else None,
+            last_update.created_at if last_update else None,
             last_update.note if last_update else "",
         )
 
-    def _part_of(self, action: int) -> str:
-        return self.actions[action].poll.partition(".")[2] if self.titles else WHOLE
+    def _get_item_number(self, action_number: int) -> str:
+        return (
+            self.action_items[action_number].poll_short_id.partition(".")[2] if self.item_titles else NO_ITEM
+        )
 
-    def _states(self, update: Update) -> dict[str, ImplementationStatus]:
+    def _parse_statuses(self, update: StatusUpdate) -> dict[str, ImplementationStatus]:
         """Return the statuses that an update sets, by item number.
 
         A single status applies to every item that the audit entry concerns.
         """
         facts, item = json.loads(update.body).get("facts", {}), update.subject.partition(".")[2]
         named = (
-            {facts["state"]: [item] if item else self.adopted} if "state" in facts else facts.get("parts", {})
+            {facts["state"]: [item] if item else self.adopted_items}
+            if "state" in facts
+            else facts.get("parts", {})
         )
         return {
             number: ImplementationStatus(status)
             for word, numbers in named.items()
-            if (status := _STATES.meant(word))
+            if (status := _STATUS_PARAM.find_choice(word))
             for number in numbers
         }

@@ -9,13 +9,13 @@ from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Plural, Text
 from bot.rendering.phrases import join_lines, list_with_overflow, with_group_name
-from commands.governance.decisions.commands import ActionChoice, ReviewActions
+from commands.governance.decisions.commands import ReviewSuspendedItems, SuspendedItemChoice
 from commands.governance.decisions.handlers.implementation import needs_follow_up
-from commands.governance.decisions.lookup import can_appeal_further, history_of
-from commands.governance.decisions.permissions import answerers, deciders
+from commands.governance.decisions.lookup import can_appeal_further, load_implementation_history
+from commands.governance.decisions.permissions import list_challenge_responders, list_neutral_facilitators
 from commands.governance.decisions.views import cards
 from commands.governance.decisions.views import implementation as views
-from commands.governance.decisions.views.cards import button
+from commands.governance.decisions.views.cards import make_decision_button
 from commands.polls.api.results import determination
 from storage import action_items
 from storage.decisions import appeals, decisions, implementation
@@ -27,7 +27,7 @@ from storage.members.memberships import Member
 from storage.polls import pending_outcomes, polls
 from storage.session import UnitOfWork
 
-MOST = 10
+MAX_ITEMS_PER_KIND = 10
 """Maximum number of pending outcomes, of disputes and of reviews in an inbox."""
 
 
@@ -35,81 +35,92 @@ MAX_QUESTIONS: Final = 5
 """Maximum number of requests for a status update, and of suspension reviews, in an inbox."""
 
 
-MAX_NAMED = 3
+MAX_NAMED_ACTION_ITEMS = 3
 
 
-def to_declare(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_pending_determinations(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each poll whose outcome the caller should determine.
 
     After the deadline, everyone who is allowed to determine it is asked. Coordinators are notified if
     nobody is eligible.
     """
-    tx, person_id = ctx.tx, ctx.person.id
+    tx, person_id = ctx.tx, ctx.person_id.id
     if person_id is None:
         return
-    for pending in pending_outcomes.for_person(tx, person_id, MOST):
+    for pending in pending_outcomes.list_for_facilitator(tx, person_id, MAX_ITEMS_PER_KIND):
         poll, membership = (
             polls.find_in_any_group(tx, pending.poll_key),
             memberships.find_latest(tx, pending.group_id, person_id),
         )
         if poll is None or membership is None:
             continue
-        eligible = determination.declarers(tx, poll)
-        may_help = ctx.now >= pending.due_at and determination.why_not_declarer(tx, poll, membership) is None
+        eligible = determination.list_determiners(tx, poll)
+        may_help = (
+            ctx.now >= pending.due_at and determination.find_determiner_conflict(tx, poll, membership) is None
+        )
         if may_help or membership.number in (declarer.number for declarer in eligible):
-            yield cards.to_declare(poll, determination.evidence(tx, poll), pending.due_at)
-        elif membership.coordinates and not eligible:
-            yield cards.nobody_declares(poll)
+            yield cards.render_determination_request(
+                poll, determination.collect_evidence(tx, poll), pending.due_at
+            )
+        elif membership.is_coordinator and not eligible:
+            yield cards.render_no_declarer_notice(poll)
 
 
-def contested(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_disputes_and_reviews(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield inbox items for the challenges, responses, appeals and reviews that need the caller."""
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return
-    for decision in decisions.contested(ctx.tx, ctx.person.id, MOST):
-        membership = memberships.find_latest(ctx.tx, decision.group_id, ctx.person.id)
+    for decision in decisions.list_disputed(ctx.tx, ctx.person_id.id, MAX_ITEMS_PER_KIND):
+        membership = memberships.find_latest(ctx.tx, decision.group_id, ctx.person_id.id)
         if membership is not None:
-            yield from _contested(ctx, decision, membership)
-    yield from map(cards.to_review, decisions.to_review(ctx.tx, ctx.person.id, ctx.now, MOST))
-
-
-def _contested(ctx: CommandContext[UnitOfWork], decision: Decision, own: Member) -> Iterable[InboxItem]:
-    number, neutral = (
-        own.number,
-        deciders(ctx.tx, decision) if decision.state == DecisionStatus.APPEALED else [],
+            yield from _list_dispute_items(ctx, decision, membership)
+    yield from map(
+        cards.render_review_request,
+        decisions.list_due_for_review(ctx.tx, ctx.person_id.id, ctx.now, MAX_ITEMS_PER_KIND),
     )
-    for case in appeals.current(appeals.list_for_decision(ctx.tx, decision.id)):
+
+
+def _list_dispute_items(
+    ctx: CommandContext[UnitOfWork], decision: Decision, membership: Member
+) -> Iterable[InboxItem]:
+    number, neutral = (
+        membership.number,
+        list_neutral_facilitators(ctx.tx, decision) if decision.state == DecisionStatus.APPEALED else [],
+    )
+    for case in appeals.filter_current_cases(appeals.list_for_decision(ctx.tx, decision.id)):
         if case.settled:
             continue
         is_overdue = case.due_at is not None and ctx.now >= case.due_at
         match AppealStatus(case.state):
-            case AppealStatus.OPEN if case.step and number in neutral:
-                yield cards.to_rule(decision, case)
-            case AppealStatus.OPEN if case.step and is_overdue and number == case.raised_by:
-                yield cards.undecided(decision, appeal=can_appeal_further(ctx.tx, decision))
-            case AppealStatus.OPEN if case.step and own.coordinates and not neutral:
-                yield cards.nobody_decides(decision, case)
-            case AppealStatus.OPEN if not case.step and number in answerers(ctx.tx, decision):
-                yield cards.to_answer(decision, case)
-            case AppealStatus.OPEN if not case.step and is_overdue and number == case.raised_by:
-                yield cards.to_accept(decision, case)
-            case AppealStatus.KEPT | AppealStatus.CHANGED if (
+            case AppealStatus.OPEN if case.level and number in neutral:
+                yield cards.render_ruling_request(decision, case)
+            case AppealStatus.OPEN if case.level and is_overdue and number == case.raised_by:
+                yield cards.render_overdue_appeal(decision, can_appeal=can_appeal_further(ctx.tx, decision))
+            case AppealStatus.OPEN if case.level and membership.is_coordinator and not neutral:
+                yield cards.render_no_adjudicator_notice(decision, case)
+            case AppealStatus.OPEN if not case.level and number in list_challenge_responders(
+                ctx.tx, decision
+            ):
+                yield cards.render_challenge_request(decision, case)
+            case AppealStatus.OPEN if not case.level and is_overdue and number == case.raised_by:
+                yield cards.render_challenge_response(decision, case)
+            case AppealStatus.MAINTAINED | AppealStatus.CHANGED if (
                 number == case.raised_by and decision.state == DecisionStatus.ANSWERED
             ):
-                yield cards.to_accept(decision, case)
+                yield cards.render_challenge_response(decision, case)
             case _:
                 pass
 
 
-def questions(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_status_requests(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each decision on which the caller is asked for a status update."""
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return
-    for decision in implementation.to_follow_up(ctx.tx, ctx.person.id, MAX_QUESTIONS):
-        history = history_of(ctx.tx, decision)
-        progress = history.progress(ctx.now)
+    for decision in implementation.list_needing_update(ctx.tx, ctx.person_id.id, MAX_QUESTIONS):
+        history = load_implementation_history(ctx.tx, decision)
+        progress = history.compute_progress(ctx.now)
         if needs_follow_up(decision, history, progress):
-            yield views.question(
+            yield views.render_status_request(
                 decision,
                 history,
                 progress,
@@ -117,21 +128,30 @@ def questions(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             )
 
 
-def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
+def list_suspension_reviews(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield inbox items that ask a facilitator to keep or cancel suspended action items."""
-    for key in action_items.list_decisions_to_review(ctx.tx, ctx.person.id or 0, MAX_QUESTIONS):
-        decision = decisions.by_key(ctx.tx, key)
+    for key in action_items.list_decisions_to_review(ctx.tx, ctx.person_id.id or 0, MAX_QUESTIONS):
+        decision = decisions.find_by_key(ctx.tx, key)
         assert decision is not None, "a decision is never deleted"
         suspended = action_items.list_suspended(ctx.tx, decision.group_id, key)
         text = Plural(
             "This decision no longer applies, and has {n} open action item: {items}.",
             "This decision no longer applies, and has {n} open action items: {items}.",
             n=len(suspended),
-            items=list_with_overflow([action_item.short for action_item in suspended], MAX_NAMED),
+            items=list_with_overflow(
+                [action_item.short_id for action_item in suspended], MAX_NAMED_ACTION_ITEMS
+            ),
         )
         buttons = (
-            button(decision, Text("Cancel them"), ReviewActions.path, choice=ActionChoice.CANCEL.value),
-            button(decision, Text("Keep them"), ReviewActions.path, choice=ActionChoice.KEEP.value),
+            make_decision_button(
+                decision,
+                Text("Cancel them"),
+                ReviewSuspendedItems.path,
+                choice=SuspendedItemChoice.CANCEL.value,
+            ),
+            make_decision_button(
+                decision, Text("Keep them"), ReviewSuspendedItems.path, choice=SuspendedItemChoice.KEEP.value
+            ),
         )
         group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, decision.group_id)
         title = Text("{title}", title=Bold(decision.question))
@@ -139,5 +159,5 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
             with_group_name(group_name, join_lines(title, text)),
             buttons,
             key=f"{key} actions",
-            page=decision.short,
+            page=decision.short_id,
         )

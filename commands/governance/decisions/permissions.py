@@ -14,13 +14,13 @@ from bot.rendering import phrases
 from commands.governance.decisions.lookup import (
     filter_open_appeals,
     find_next_appeal_stage,
-    get_poll,
+    find_parent_decision,
+    get_decision_poll,
     is_awaiting_acceptance,
     list_current_appeals,
     list_own_appeals,
-    whole_of,
 )
-from commands.governance.decisions.views.cards import button
+from commands.governance.decisions.views.cards import make_decision_button
 from commands.polls.api import results, voting
 from commands.polls.api.opening import group_rules
 from commands.polls.api.results import determination
@@ -55,11 +55,13 @@ def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
             Text("This poll closes {closes}. Declare the outcome then.", closes=RelativeTime(poll.closes_at))
         )
     show = voting.poll_button(poll, Text("Show result"), "poll show")
-    if not determination.leaves_outcome(poll):
+    if not determination.is_determined_by_person(poll):
         raise CommandError(Text("The votes have decided, so there is nothing to declare."), buttons=(show,))
-    decision = decisions.of_poll(ctx.tx, poll.id)
+    decision = decisions.find_for_poll(ctx.tx, poll.id)
     if decision is not None and decision.state != DecisionStatus.SET_ASIDE:
-        text = Text("{name} has declared the outcome already.", name=phrases.name_or_erased(decision.name))
+        text = Text(
+            "{name} has declared the outcome already.", name=phrases.name_or_erased(decision.declarer_name)
+        )
         if decision.declared_by == ctx.membership.number:
             text = Text("You have declared the outcome already.")
         elif not decision.declared_by:
@@ -67,19 +69,19 @@ def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         raise CommandError(text, buttons=(show,))
     if (
         decision is not None
-        and poll.part
+        and poll.item_number
         and (parent := decisions.find_by_number(ctx.tx, poll.group_id, decision.number))
     ):
         require_in_force(ctx, parent)
-    if reason := determination.why_not_declarer(ctx.tx, poll, ctx.membership):
-        others = join_and(*(membership.name for membership in determination.declarers(ctx.tx, poll)))
+    if reason := determination.find_determiner_conflict(ctx.tx, poll, ctx.membership):
+        others = join_and(*(membership.name for membership in determination.list_determiners(ctx.tx, poll)))
         text = Text("{why} Another facilitator has to do it.", why=reason)
         if others.items:
             text = Text("{why} Only they can do it: {others}.", why=reason, others=others)
         raise permission_denied(text)
 
 
-def _must_be_declared(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def _require_determined_by_another(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     require_in_force(ctx, decision)
     if not decision.is_declared:
         raise CommandError(Text("The votes decided this. You can add a minority view."))
@@ -87,35 +89,37 @@ def _must_be_declared(ctx: CommandContext[UnitOfWork], decision: Decision) -> No
         raise permission_denied(Text("You declared this outcome yourself."))
 
 
-def may_challenge(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_can_challenge(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that the caller may challenge an outcome.
 
     Each member may challenge once, before the deadline, unless an appeal is under way. The items of a
     multipart poll are challenged individually.
     """
-    _must_be_declared(ctx, decision)
+    _require_determined_by_another(ctx, decision)
     if not decision.outcome:
-        first = decisions.of_parts(ctx.tx, decision.poll_id)[0]
-        raise CommandError(Text("Challenge one part of it, such as {part}.", part=Code(first.short)))
+        first = decisions.list_for_items(ctx.tx, decision.poll_id)[0]
+        raise CommandError(Text("Challenge one part of it, such as {part}.", part=Code(first.short_id)))
     if list_own_appeals(ctx, decision):
         raise CommandError(Text("You have challenged this outcome already."))
     if decision.state == DecisionStatus.APPEALED:
         raise CommandError(Text("There is an appeal against this outcome already."))
-    _must_be_in_time(ctx, decision, decision.challenge_until)
+    _require_before_deadline(ctx, decision, decision.challenge_until)
 
 
-def _must_be_in_time(ctx: CommandContext[UnitOfWork], decision: Decision, until: datetime | None) -> None:
+def _require_before_deadline(
+    ctx: CommandContext[UnitOfWork], decision: Decision, until: datetime | None
+) -> None:
     if until is None or ctx.now < until:
         return
     text = Text("Too late: this was possible until {until}.", until=ShortDateTime(until))
-    if source := group_rules.source_of(ctx.tx, get_poll(ctx.tx, decision), "challenge"):
+    if source := group_rules.get_rule_source(ctx.tx, get_decision_poll(ctx.tx, decision), "challenge"):
         text = Text(
             "Too late: this was possible until {until} ({source}).", until=ShortDateTime(until), source=source
         )
     raise CommandError(text)
 
 
-def may_answer(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_can_respond_to_challenge(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that a challenge is open and that the caller may respond to it.
 
     The person who determined the outcome responds. If they have left or missed the deadline, a neutral
@@ -124,15 +128,19 @@ def may_answer(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     challenges = filter_open_appeals(list_current_appeals(ctx.tx, decision))
     if decision.state != DecisionStatus.CHALLENGED or not challenges:
         raise CommandError(Text("Nobody waits for an answer here."))
-    if ctx.membership.number in answerers(ctx.tx, decision):
+    if ctx.membership.number in list_challenge_responders(ctx.tx, decision):
         return
     is_overdue = any(case.due_at is not None and ctx.now >= case.due_at for case in challenges)
     has_left = memberships.find_by_number(ctx.tx, decision.group_id, decision.declared_by) is None
-    if not (is_overdue or has_left) or ctx.membership.number not in deciders(ctx.tx, decision, appeal=False):
-        raise permission_denied(Text("{name} answers this challenge.", name=results.declarer_name(decision)))
+    if not (is_overdue or has_left) or ctx.membership.number not in list_neutral_facilitators(
+        ctx.tx, decision, for_appeal=False
+    ):
+        raise permission_denied(
+            Text("{name} answers this challenge.", name=results.format_determiner_name(decision))
+        )
 
 
-def answerers(tx: UnitOfWork, decision: Decision) -> list[int]:
+def list_challenge_responders(tx: UnitOfWork, decision: Decision) -> list[int]:
     """List the participant numbers of those who must respond to a challenge.
 
     This is the person who determined the outcome. For an automatic determination, it is everyone who could
@@ -141,26 +149,29 @@ def answerers(tx: UnitOfWork, decision: Decision) -> list[int]:
     if decision.declared_by:
         return [decision.declared_by]
     challengers = {case.raised_by for case in list_current_appeals(tx, decision)}
-    eligible = (membership.number for membership in determination.declarers(tx, get_poll(tx, decision)))
-    return [number for number in eligible if number not in challengers] or deciders(
-        tx, decision, appeal=False
+    eligible = (
+        membership.number
+        for membership in determination.list_determiners(tx, get_decision_poll(tx, decision))
+    )
+    return [number for number in eligible if number not in challengers] or list_neutral_facilitators(
+        tx, decision, for_appeal=False
     )
 
 
-def may_accept(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_can_accept_response(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that a challenge by the caller has a response that is awaiting acceptance."""
     require_in_force(ctx, decision)
     if not any(map(is_awaiting_acceptance, list_own_appeals(ctx, decision))):
         raise CommandError(Text("No answer waits for you here."))
 
 
-def may_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_can_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that the caller may appeal against an outcome.
 
     A challenger may appeal against the response, against the ruling on their last appeal, or because a
     deadline passed without either.
     """
-    _must_be_declared(ctx, decision)
+    _require_determined_by_another(ctx, decision)
     own_cases = [case for case in list_own_appeals(ctx, decision) if not case.settled]
     if not own_cases and decision.state != DecisionStatus.APPEALED:
         raise CommandError(
@@ -170,17 +181,19 @@ def may_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
         raise CommandError(Text("There is an appeal against this outcome already."))
     last = own_cases[-1]
     if last.state == AppealStatus.OPEN and last.due_at is not None and ctx.now < last.due_at:
-        name = phrases.appeal_body(last.body) if last.step else results.declarer_name(decision)
+        name = (
+            phrases.format_appeal_body(last.body) if last.level else results.format_determiner_name(decision)
+        )
         raise CommandError(
             Text("{name} has until {due} to answer.", name=name, due=ShortDateTime(last.due_at))
         )
     if find_next_appeal_stage(ctx.tx, decision) is None:
         raise CommandError(Text("There is no further appeal. You can add a minority view."))
     if last.state != AppealStatus.OPEN:
-        _must_be_in_time(ctx, decision, decision.appeal_until)
+        _require_before_deadline(ctx, decision, decision.appeal_until)
 
 
-def may_support(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_can_support_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that an appeal is gathering support and that the caller may add theirs."""
     gathering = [
         case for case in list_current_appeals(ctx.tx, decision) if case.state == AppealStatus.GATHERING
@@ -192,12 +205,12 @@ def may_support(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
         raise permission_denied(Text("You declared this outcome yourself."))
     if number in (
         appeal.raised_by,
-        *(supporter.participant for supporter in appeals.supporters(ctx.tx, appeal.id)),
+        *(supporter.participant for supporter in appeals.list_supporters(ctx.tx, appeal.id)),
     ):
         raise CommandError(Text("You support this appeal already."))
 
 
-def may_rule(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_can_decide_appeal(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that an appeal is open and that the caller is a neutral facilitator.
 
     If the rules name an appeal body, the facilitator records that body's ruling.
@@ -206,11 +219,11 @@ def may_rule(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
         list_current_appeals(ctx.tx, decision)
     ):
         raise CommandError(Text("No appeal waits for a decision here."))
-    if ctx.membership.number not in deciders(ctx.tx, decision):
+    if ctx.membership.number not in list_neutral_facilitators(ctx.tx, decision):
         raise permission_denied(Text("Only a neutral facilitator can decide an appeal."))
 
 
-def deciders(tx: UnitOfWork, decision: Decision, *, appeal: bool = True) -> list[int]:
+def list_neutral_facilitators(tx: UnitOfWork, decision: Decision, *, for_appeal: bool = True) -> list[int]:
     """List the participant numbers of the facilitators who are not involved in a decision.
 
     Anyone who determined or disputed the outcome, proposed the poll, objected or declared an interest is
@@ -220,25 +233,26 @@ def deciders(tx: UnitOfWork, decision: Decision, *, appeal: bool = True) -> list
     for case in appeals.list_for_decision(tx, decision.id):
         involved |= {
             case.raised_by,
-            *(supporter.participant for supporter in appeals.supporters(tx, case.id)),
+            *(supporter.participant for supporter in appeals.list_supporters(tx, case.id)),
         }
-        if appeal and not case.step:
-            involved.add(case.answered_by)
-    poll = get_poll(tx, decision)
+        if for_appeal and not case.level:
+            involved.add(case.responded_by)
+    poll = get_decision_poll(tx, decision)
     numbers = (membership.number for membership in memberships.list_facilitators(tx, decision.group_id))
     return [
         number
         for number in numbers
-        if number not in involved and determination.why_not_neutral(tx, poll, number) is None
+        if number not in involved and determination.find_neutrality_conflict(tx, poll, number) is None
     ]
 
 
-def may_be_replaced(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_undisputed(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that a decision is in force, and that neither it nor any item is challenged or appealed."""
     require_in_force(ctx, decision)
     disputed = (DecisionStatus.CHALLENGED, DecisionStatus.APPEALED)
     if any(
-        candidate.state in disputed for candidate in (decision, *decisions.of_parts(ctx.tx, decision.poll_id))
+        candidate.state in disputed
+        for candidate in (decision, *decisions.list_for_items(ctx.tx, decision.poll_id))
     ):
         raise CommandError(Text("This outcome is challenged. That has to be answered first."))
 
@@ -248,30 +262,30 @@ def require_can_supersede(ctx: CommandContext[UnitOfWork], decision: Decision) -
 
     A decision about an office can be changed only by an election or a recall.
     """
-    may_be_replaced(ctx, decision)
-    if get_poll(ctx.tx, decision).people:
+    require_undisputed(ctx, decision)
+    if get_decision_poll(ctx.tx, decision).participant_numbers:
         raise CommandError(
             Text("The members decided this about an office. Only an election or a recall changes it.")
         )
 
 
-def may_follow_up(ctx: CommandContext[UnitOfWork], decision: Decision) -> Decision:
+def get_implementable_decision(ctx: CommandContext[UnitOfWork], decision: Decision) -> Decision:
     """Return the top-level decision on which this decision's implementation is tracked.
 
     Raises:
         CommandError: The decision is not in force, was not adopted, or has items without an outcome.
     """
     require_in_force(ctx, decision)
-    parent = whole_of(ctx.tx, decision)
+    parent = find_parent_decision(ctx.tx, decision)
     if parent is None:
         raise CommandError(Text("Declare the outcome of all parts first."))
-    if not decision.adopted or not results.get_outcome(ctx.tx, get_poll(ctx.tx, decision)).adopted:
+    if not decision.adopted or not results.get_outcome(ctx.tx, get_decision_poll(ctx.tx, decision)).adopted:
         raise CommandError(Text("This was not adopted, so there is nothing to carry out."))
     return parent
 
 
-def require_suspended(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
+def require_suspended_items(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     """Check that a decision has suspended action items."""
     if not action_items.list_suspended(ctx.tx, decision.group_id, decision.key):
-        text = Text("No action items of {decision} are suspended.", decision=Code(decision.short))
-        raise CommandError(text, buttons=(button(decision, Text("Details"), "decision show"),))
+        text = Text("No action items of {decision} are suspended.", decision=Code(decision.short_id))
+        raise CommandError(text, buttons=(make_decision_button(decision, Text("Details"), "decision show"),))

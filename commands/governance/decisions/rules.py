@@ -15,47 +15,52 @@ from typing import Final
 
 from bot.i18n import Text
 from bot.models.charter_values import AppealStage
-from commands.polls.api.results import determination, meaning
+from commands.polls.api.results import determination, is_adopting_designation
 
-ANSWER_WITHIN: Final = timedelta(days=7)
+DEFAULT_RESPONSE_PERIOD: Final = timedelta(days=7)
 """Time to determine an outcome, respond to a challenge or decide an appeal, unless the charter sets one."""
-FOLLOW_UP_EVERY: Final = timedelta(days=91)
+STATUS_UPDATE_INTERVAL: Final = timedelta(days=91)
 """Time after the last status update at which facilitators are asked for another."""
 
 
-class Ruling(StrEnum):
+class AppealRuling(StrEnum):
     """The ruling on an appeal."""
 
     CONFIRMED = "confirmed"
     SET_ASIDE = "set-aside"
 
 
-RULINGS: Final = ((Ruling.CONFIRMED, Text("Confirm outcome")), (Ruling.SET_ASIDE, Text("Set aside")))
+RULING_LABELS: Final = (
+    (AppealRuling.CONFIRMED, Text("Confirm outcome")),
+    (AppealRuling.SET_ASIDE, Text("Set aside")),
+)
 
 
 # Outcomes
 
-OUTCOMES: Final = ("consensus", "rough consensus", "strong support", "no consensus")
+DEFAULT_DESIGNATIONS: Final = ("consensus", "rough consensus", "strong support", "no consensus")
 """The designations that apply if the charter names none."""
 
 
-class Cause:
+class ExclusionReason:
     """Messages that explain why the votes and objections rule out a designation."""
 
     OPPOSED = Text("Somebody is against it.")
     UNOPPOSED = Text("Nobody is against it.")
-    SUSTAINED = Text("An objection was not given up.")
-    UNSUSTAINED = Text("No objection is open.")
+    OBJECTION_SUSTAINED = Text("An objection was not given up.")
+    NO_OBJECTION = Text("No objection is open.")
     UNSUPPORTED = Text("Nobody supports it.")
-    UNANSWERED = Text("An objection has no answer yet.")
-    UNHEARD = Text("A comment has no answer yet.")
-    FEW = Text("No more are for it than against it.")
-    MOST = Text("More are for it than against it.")
-    NOT_ALL = Text("Not everybody supports it.")
-    TOO_FEW = Text("Too few voted.")
+    UNANSWERED_OBJECTION = Text("An objection has no answer yet.")
+    UNANSWERED_COMMENT = Text("A comment has no answer yet.")
+    NO_MAJORITY = Text("No more are for it than against it.")
+    MAJORITY = Text("More are for it than against it.")
+    NOT_UNANIMOUS = Text("Not everybody supports it.")
+    NO_QUORUM = Text("Too few voted.")
 
 
-def why_excluded(outcome: str, among: Sequence[str], evidence: determination.Evidence) -> Text | None:
+def find_exclusion_reason(
+    outcome: str, designations: Sequence[str], evidence: determination.ConsensusEvidence
+) -> Text | None:
     """Return why the votes and objections contradict a designation, or None if they do not.
 
     Matters of judgement, such as the size of "a small minority", are left to the person who determines the outcome.
@@ -65,84 +70,95 @@ def why_excluded(outcome: str, among: Sequence[str], evidence: determination.Evi
         designations: All designations of the charter. They decide how "consensus" is understood.
         evidence: The poll's votes, objections and comments.
     """
-    against, supporters = evidence.against, evidence.in_favour
-    if supporters is not None and evidence.assents:
+    against, supporters = evidence.against, evidence.in_favor
+    if supporters is not None and evidence.silence_is_consent:
         supporters += evidence.silent
-    sustained = evidence.open_objections + evidence.overruled > 0
+    sustained = evidence.open_objections + evidence.overruled_objections > 0
     opposed = sustained or bool(against)
     unopposed = not opposed and against is not None
     lacks_majority = supporters is not None and against is not None and supporters <= against
     checks: tuple[tuple[bool, Text], ...] = ()
     match outcome:
         case "full consensus":
-            checks = (opposed, Cause.OPPOSED), (supporters == 0, Cause.UNSUPPORTED)
+            checks = (opposed, ExclusionReason.OPPOSED), (supporters == 0, ExclusionReason.UNSUPPORTED)
         case "unanimity":
-            missing = evidence.in_favour is not None and evidence.in_favour < evidence.seats
-            checks = (opposed, Cause.OPPOSED), (missing, Cause.NOT_ALL)
-        case "consensus" if "dissent" in among:
-            checks = (sustained, Cause.SUSTAINED), (evidence.in_favour == 0, Cause.UNSUPPORTED)
+            missing = evidence.in_favor is not None and evidence.in_favor < evidence.eligible
+            checks = (opposed, ExclusionReason.OPPOSED), (missing, ExclusionReason.NOT_UNANIMOUS)
+        case "consensus" if "dissent" in designations:
+            checks = (
+                (sustained, ExclusionReason.OBJECTION_SUSTAINED),
+                (evidence.in_favor == 0, ExclusionReason.UNSUPPORTED),
+            )
         case "dissent":
-            checks = ((not sustained, Cause.UNSUSTAINED),)
+            checks = ((not sustained, ExclusionReason.NO_OBJECTION),)
         case "consensus":
-            checks = (supporters == 0, Cause.UNSUPPORTED), (lacks_majority, Cause.FEW)
+            checks = (
+                (supporters == 0, ExclusionReason.UNSUPPORTED),
+                (lacks_majority, ExclusionReason.NO_MAJORITY),
+            )
         case "strong support but significant opposition":
-            checks = (unopposed, Cause.UNOPPOSED), (lacks_majority, Cause.FEW)
+            checks = (unopposed, ExclusionReason.UNOPPOSED), (lacks_majority, ExclusionReason.NO_MAJORITY)
         case "divergence":
-            checks = ((unopposed and bool(supporters) and not evidence.too_few, Cause.UNOPPOSED),)
+            checks = (
+                (
+                    unopposed and bool(supporters) and not evidence.has_too_few_votes,
+                    ExclusionReason.UNOPPOSED,
+                ),
+            )
         case "minority view":
-            has_majority = supporters is not None and not lacks_majority and not evidence.too_few
-            checks = (supporters == 0, Cause.UNSUPPORTED), (has_majority, Cause.MOST)
+            has_majority = supporters is not None and not lacks_majority and not evidence.has_too_few_votes
+            checks = (supporters == 0, ExclusionReason.UNSUPPORTED), (has_majority, ExclusionReason.MAJORITY)
         case "rough consensus":
             # RFC 7282: all issues are addressed, but not necessarily accommodated. No votes are required,
             # because support may come from elsewhere, such as a mailing list, as the chair's rationale
             # explains.
-            checks = ((evidence.unanswered > 0, Cause.UNANSWERED),)
+            checks = ((evidence.unanswered_objections > 0, ExclusionReason.UNANSWERED_OBJECTION),)
         case _:
             pass
-    if outcome in _NEED_VOTES:
-        checks = ((evidence.too_few, Cause.TOO_FEW), *checks)
-    if meaning(outcome):
-        checks = (*checks, (evidence.comments > 0, Cause.UNHEARD))
+    if outcome in _REQUIRING_QUORUM:
+        checks = ((evidence.has_too_few_votes, ExclusionReason.NO_QUORUM), *checks)
+    if is_adopting_designation(outcome):
+        checks = (*checks, (evidence.unanswered_comments > 0, ExclusionReason.UNANSWERED_COMMENT))
     return next((reason for applies, reason in checks if applies), None)
 
 
-_NEED_VOTES: Final = ("full consensus", "consensus", "strong support but significant opposition")
+_REQUIRING_QUORUM: Final = ("full consensus", "consensus", "strong support but significant opposition")
 """Designations that cannot be chosen if too few members voted."""
 
 
-def find_outcome(typed: str, among: Sequence[str]) -> str | None:
+def find_designation(raw: str, designations: Sequence[str]) -> str | None:
     """Return the designation that the input names in full or by prefix, or None without a unique match."""
-    query = _folded(typed)
-    exact = [designation for designation in among if _folded(designation) == query]
+    query = _normalize(raw)
+    exact = [designation for designation in designations if _normalize(designation) == query]
     matches = exact or [
-        designation for designation in among if query and _folded(designation).startswith(query)
+        designation for designation in designations if query and _normalize(designation).startswith(query)
     ]
     return matches[0] if len(matches) == 1 else None
 
 
-def _folded(typed: str) -> str:
-    return " ".join(typed.casefold().replace("-", " ").replace("_", " ").split())
+def _normalize(raw: str) -> str:
+    return " ".join(raw.casefold().replace("-", " ").replace("_", " ").split())
 
 
 # Deadlines and appeal stages
 
 
-def deadline(at: datetime, length: timedelta) -> datetime:
+def compute_deadline(start: datetime, duration: timedelta) -> datetime:
     """Return `start + duration`, rounded up to the minute because deadlines are displayed to the minute."""
-    until = at + length
+    until = start + duration
     truncated = until.replace(second=0, microsecond=0)
     return truncated if truncated == until else truncated + timedelta(minutes=1)
 
 
-def answer_within(ladder: Sequence[AppealStage]) -> timedelta:
+def get_challenge_response_period(stages: Sequence[AppealStage]) -> timedelta:
     """Return the time allowed for responding to a challenge."""
-    return (ladder[0].within if ladder else None) or ANSWER_WITHIN
+    return (stages[0].time_limit if stages else None) or DEFAULT_RESPONSE_PERIOD
 
 
-def bodies(ladder: Sequence[AppealStage]) -> tuple[AppealStage, ...]:
+def list_appeal_stages(stages: Sequence[AppealStage]) -> tuple[AppealStage, ...]:
     """List the stages that hear appeals, in order.
 
     A charter's first stage responds to the challenge and is left out. If there is no other, a neutral
     facilitator decides, which is represented by a stage with an empty name.
     """
-    return tuple(ladder[1:]) or (AppealStage(""),)
+    return tuple(stages[1:]) or (AppealStage(""),)

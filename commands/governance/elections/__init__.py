@@ -16,7 +16,7 @@ from commands.governance.elections.handlers import (
     results,
     vacancies,
 )
-from commands.polls.api.opening import ConsequenceDue
+from commands.polls.api.opening import BindingPollEnded
 from storage import elections
 from storage.members import terms_of_office
 from storage.session import UnitOfWork
@@ -25,58 +25,58 @@ feature = Feature[UnitOfWork](
     name="election",
     description=Text("elections and terms"),
     commands=(
-        Handler(commands.Elect, candidacy.elect),
+        Handler(commands.OpenElection, candidacy.open_election),
         Handler(
-            commands.Stand,
-            nominations.stand,
+            commands.StandForElection,
+            nominations.stand_for_election,
             {"poll": permissions.require_can_nominate},
-            customize_form=nominations.fill_form,
+            customize_form=nominations.fill_candidacy_form,
         ),
         Handler(
-            commands.Nominate,
-            nominations.nominate,
+            commands.NominateMember,
+            nominations.nominate_member,
             {"poll": permissions.require_can_nominate},
             customize_form=nominations.fill_nomination_form,
         ),
         Handler(
-            commands.Withdraw,
-            nominations.withdraw,
+            commands.WithdrawCandidacy,
+            nominations.withdraw_candidacy,
             {"poll": permissions.require_can_withdraw},
-            suits={"poll": lookup.is_current},
-            undo=candidacy.stand_again,
+            suggestion_filters={"poll": lookup.is_current_poll},
+            undo=candidacy.undo_withdrawal,
         ),
-        Handler(commands.Again, candidacy.again, {"poll": permissions.may_ask_again}),
-        Handler(commands.Release, expired_terms.release, undo=expired_terms.take_back),
+        Handler(commands.RepeatElection, candidacy.repeat_election, {"poll": permissions.require_can_repeat}),
+        Handler(commands.ExpireTerms, expired_terms.expire_terms, undo=expired_terms.undo_expire_terms),
     ),
     jobs=(
-        Job(commands.EXPIRE_OFFERS_JOB, commands.GROUP, jobs.expire_offers),
-        Job(terms_of_office.ENDS, commands.GROUP, jobs.announce_expired_terms),
+        Job(commands.EXPIRE_OFFERS_JOB, commands.GROUP_ENTITY, jobs.expire_offers),
+        Job(terms_of_office.TERM_END_JOB, commands.GROUP_ENTITY, jobs.announce_expired_terms),
     ),
     entities=(
         Lookup(
-            commands.GROUP,
-            lookup.find_group,
+            commands.GROUP_ENTITY,
+            lookup.get_group_by_id,
             lambda ctx, typed, suits: (),
             lambda group: str(group.id),
-            within={"poll": details.within},
+            related_details={"poll": details.render_election_details},
         ),
     ),
     listeners={
-        ConsequenceDue: results.poll_ended,
-        MemberLeft: vacancies.members_changed,
-        MembersChanged: vacancies.members_changed,
-        MembersRemoved: vacancies.members_changed,
+        BindingPollEnded: results.advance_election,
+        MemberLeft: vacancies.handle_membership_change,
+        MembersChanged: vacancies.handle_membership_change,
+        MembersRemoved: vacancies.handle_membership_change,
     },
     hooks=(
         hooks.inbox(
             notifications.list_inbox_items,
             notifications.list_expired_term_items,
-            precheck=(elections.ANY, terms_of_office.COORDINATED),
+            precheck=(elections.INBOX_QUERY, terms_of_office.INBOX_QUERY),
         ),
-        hooks.summary_items({SummarySection.SERVING: summaries.on_pinned_card}),
-        hooks.group_page(summaries.on_group_page),
+        hooks.summary_items({SummarySection.CURRENT_TURNS: summaries.summarize_expired_terms}),
+        hooks.group_page(summaries.render_group_section),
     ),
-    powers={
+    privileged_acts={
         "member.released": PrivilegedAct(
             lambda n: Plural("{n} term ended", "{n} terms ended", n=n), "member.kept"
         ),

@@ -26,23 +26,23 @@ from bot.framework.params import (
 )
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from bot.models.members import ROLE_WORDS
+from bot.models.members import ROLE_ALIASES
 from storage.polls.polls import Poll
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
 EXPIRE_OFFERS_JOB: Final = "election offers"
 
 
-MOST_PLACES = 25
-STATEMENT = 600
+MAX_SEATS = 25
+MAX_STATEMENT_LENGTH = 600
 """Maximum length of a candidate's statement, in characters."""
-GROUP = "group with terms"
+GROUP_ENTITY = "group with terms"
 """The entity type that the election jobs take as their subject."""
 
-_poll = EntityParam("poll", description=Text("which election"))
+_POLL_PARAM = EntityParam("poll", description=Text("which election"))
 
 
-class Elected(StrEnum):
+class ElectedRole(StrEnum):
     """A role that can be filled by an election."""
 
     COORDINATOR = "coordinator"
@@ -50,7 +50,7 @@ class Elected(StrEnum):
     MEMBER = "member"
 
 
-class Elect(Command):
+class OpenElection(Command):
     path = "election open"
     aliases = ("member elect", "election new", "election create")
     title = Text("New election")
@@ -65,32 +65,32 @@ class Elect(Command):
 
     question: Annotated[str, TextParam(description=Text("for what"), label=Text("Question"), max_length=200)]
     role: Annotated[
-        Elected,
+        ElectedRole,
         ChoiceParam(
             description=Text("coordinator, facilitator or member"),
             label=Text("They become"),
-            choices=Elected,
+            choices=ElectedRole,
             labels=(
-                (Elected.COORDINATOR, Text("Coordinator")),
-                (Elected.FACILITATOR, Text("Facilitator")),
-                (Elected.MEMBER, Text("Member")),
+                (ElectedRole.COORDINATOR, Text("Coordinator")),
+                (ElectedRole.FACILITATOR, Text("Facilitator")),
+                (ElectedRole.MEMBER, Text("Member")),
             ),
-            aliases=tuple((Elected(role.value), word) for word, role in ROLE_WORDS.items()),
+            aliases=tuple((ElectedRole(role.value), word) for word, role in ROLE_ALIASES.items()),
         ),
-    ] = Elected.COORDINATOR
+    ] = ElectedRole.COORDINATOR
     seats: Annotated[
         int,
         IntParam(
             description=Text("how many are elected"),
             label=Text("How many?"),
             min_value=1,
-            max_value=MOST_PLACES,
+            max_value=MAX_SEATS,
         ),
     ] = 1
     until: Annotated[
         datetime,
         DateTimeParam(
-            description=Text("last day of their term"), label=Text("Last day of their term"), day=True
+            description=Text("last day of their term"), label=Text("Last day of their term"), date_only=True
         ),
     ]
     closes: Annotated[
@@ -106,21 +106,21 @@ class Elect(Command):
         IntParam(
             description=Text("most places of one organisation"),
             label=Text("Places of one organisation"),
-            max_value=MOST_PLACES,
+            max_value=MAX_SEATS,
         ),
     ] = 0
 
 
-class Again(Command):
+class RepeatElection(Command):
     path = "election again"
     description = Text("Ask again who stands")
     permission = Permission.FACILITATOR
     example = "/election again P-1"
 
-    poll: Annotated[Poll, _poll]
+    poll: Annotated[Poll, _POLL_PARAM]
 
 
-class Stand(Command):
+class StandForElection(Command):
     path = "election stand"
     aliases = ("member stand",)
     title = Text("Stand")
@@ -129,14 +129,14 @@ class Stand(Command):
     example = Text('/election stand P-1 "I have led two drafting teams."')
     form = FormSpec(title, ("statement",))
 
-    poll: Annotated[Poll, _poll]
+    poll: Annotated[Poll, _POLL_PARAM]
     statement: Annotated[
         str,
         LongTextParam(
             description=Text("a few sentences for the voters, or for the nominee"),
             label=Text("Why do you stand?"),
             hint=Text("Members read this."),
-            max_length=STATEMENT,
+            max_length=MAX_STATEMENT_LENGTH,
         ),
     ] = ""
     who: Annotated[
@@ -145,7 +145,7 @@ class Stand(Command):
     ] = None
 
 
-class Nominate(Command):
+class NominateMember(Command):
     """A nomination. The nominee is required, so that the caller never becomes a candidate by omission."""
 
     path = "election nominate"
@@ -155,7 +155,7 @@ class Nominate(Command):
     example = Text('/election nominate P-1 @ben "He knows our rules well."')
     form = FormSpec(title, ("reason",))
 
-    poll: Annotated[Poll, _poll]
+    poll: Annotated[Poll, _POLL_PARAM]
     who: Annotated[PersonRef, PersonParam(description=Text("whom"), label=Text("Who?"))]
     reason: Annotated[
         str,
@@ -163,12 +163,12 @@ class Nominate(Command):
             description=Text("a few sentences for the nominee"),
             label=Text("Why do you nominate them?"),
             hint=Text("The nominee reads this."),
-            max_length=STATEMENT,
+            max_length=MAX_STATEMENT_LENGTH,
         ),
     ] = ""
 
 
-class Withdraw(Command):
+class WithdrawCandidacy(Command):
     path = "election withdraw"
     aliases = ("election stand down", "member stand down", "member stand aside", "member withdraw")
     title = Text("Stand no longer")
@@ -179,10 +179,10 @@ class Withdraw(Command):
     example = "/election withdraw P-1"
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    poll: Annotated[Poll, _poll]
+    poll: Annotated[Poll, _POLL_PARAM]
 
 
-class Release(Command):
+class ExpireTerms(Command):
     path = "election release"
     aliases = ("member release",)
     description = Text("Let go those whose term is over")

@@ -21,18 +21,22 @@ def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     """Pass offers that have not been answered in time to the next runner-up."""
     tx = ctx.tx
     people.lock_group(tx, group.id)
-    ctx = replace(ctx, group_or_none=group, now=max(ctx.now, tx.last_at(people.get_group(tx, group.id))))
-    for election in () if group.stage is GroupStatus.CLOSED else elections.current(tx, group.id, ctx.now):
+    ctx = replace(
+        ctx, group_or_none=group, now=max(ctx.now, tx.get_last_entry_time(people.get_group(tx, group.id)))
+    )
+    for election in (
+        () if group.status is GroupStatus.CLOSED else elections.list_current(tx, group.id, ctx.now)
+    ):
         for candidate in elections.list_candidates(tx, election.id):
             if (
-                candidate.stage == CandidateStatus.ASKED
+                candidate.status == CandidateStatus.OFFERED
                 and candidate.offered_at
                 and candidate.offered_at + OFFER_PERIOD <= ctx.now
             ):
-                elections.to_change(tx, candidate).stage = CandidateStatus.DECLINED
-                poll = lookup.last_poll(tx, election.key)
+                elections.edit_candidate(tx, candidate).status = CandidateStatus.DECLINED
+                poll = lookup.get_latest_poll(tx, election.key)
                 audit.log_event(
-                    ctx, "election.offer-expired", poll, {"participant": candidate.participant}, by=None
+                    ctx, "election.offer-expired", poll, {"participant": candidate.participant}, actor=None
                 )
         update_offers(ctx, election)
 
@@ -40,6 +44,6 @@ def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
 def announce_expired_terms(ctx: CommandContext[UnitOfWork], group: Group) -> None:
     """Tell the coordinators about terms of office that have ended and were not renewed."""
     tx = ctx.tx
-    if group.stage is not GroupStatus.CLOSED and terms_of_office.over(tx, group.id, ctx.now):
-        pinned_card.refresh(tx, group.id)
+    if group.status is not GroupStatus.CLOSED and terms_of_office.list_expired(tx, group.id, ctx.now):
+        pinned_card.refresh_pinned_card(tx, group.id)
         delivery_log.wake_coordinators(tx, group.id, ctx.now)

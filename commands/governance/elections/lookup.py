@@ -12,27 +12,27 @@ from storage import elections
 from storage.db.normalize import confusable_skeleton
 from storage.elections import Candidate, CandidateStatus, Election
 from storage.members import memberships, people
-from storage.polls import consequences
+from storage.polls import binding_polls
 from storage.polls.polls import Poll, PollBase
 from storage.session import UnitOfWork
 
 
-def last_poll(tx: UnitOfWork, key: str) -> PollBase:
+def get_latest_poll(tx: UnitOfWork, election_key: str) -> PollBase:
     """Return an election's vote, or its call for nominations if the vote has not opened."""
-    poll = consequences.last_about(tx, elections.VOTE, key) or consequences.last_about(
-        tx, elections.CALL, key
-    )
+    poll = binding_polls.find_latest_by_subject(
+        tx, elections.ELECTION_PURPOSE, election_key
+    ) or binding_polls.find_latest_by_subject(tx, elections.NOMINATION_PURPOSE, election_key)
     assert poll is not None, "an election begins with its call"
     return poll
 
 
-def own(ctx: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
+def find_own_candidate(ctx: CommandContext[UnitOfWork], candidates: Iterable[Candidate]) -> Candidate | None:
     """Return the caller's entry among the candidates, or None."""
     number = ctx.membership_or_none.number if ctx.membership_or_none else 0
     return next((candidate for candidate in candidates if candidate.participant == number), None)
 
 
-def list_at_stake(tx: UnitOfWork, election: Election) -> list[memberships.Member]:
+def list_outgoing_holders(tx: UnitOfWork, election: Election) -> list[memberships.Member]:
     """List the current holders whose terms end with the result, as fixed when nominations opened."""
     numbers = (
         candidate.participant
@@ -40,63 +40,70 @@ def list_at_stake(tx: UnitOfWork, election: Election) -> list[memberships.Member
         if candidate.at_stake
     )
     members = (memberships.find_by_number(tx, election.group_id, number) for number in numbers)
-    return [member for member in members if member is not None and member.role is election.gives]
+    return [member for member in members if member is not None and member.role is election.awarded_role]
 
 
-def holders(
-    tx: UnitOfWork, election: Election, but: Iterable[memberships.Member] = ()
+def list_counted_holders(
+    tx: UnitOfWork, election: Election, excluding: Iterable[memberships.Member] = ()
 ) -> list[memberships.Member]:
     """List the holders of the elected role who count towards the affiliation limit, if there is one."""
     members = (
-        memberships.with_role(tx, election.group_id, election.gives.value)
-        if election.per_organisation
+        memberships.list_with_role(tx, election.group_id, election.awarded_role.value)
+        if election.affiliation_limit
         else ()
     )
-    excluded = {member.number for member in but}
+    excluded = {member.number for member in excluding}
     return [member for member in members if member.number not in excluded]
 
 
-def room_of_organisations(election: Election, staying: Iterable[memberships.Member]) -> Callable[[str], int]:
+def make_affiliation_allowance(
+    election: Election, continuing: Iterable[memberships.Member]
+) -> Callable[[str], int]:
     """Return a function that tells how many more seats an organisation can win.
 
     Seats of the `continuing` office holders count towards the limit.
     """
-    held = Counter(confusable_skeleton(member.affiliation) for member in staying)
+    held = Counter(confusable_skeleton(member.affiliation) for member in continuing)
 
     def count_available(organization: str) -> int:
         name = confusable_skeleton(organization)
-        is_limited = election.per_organisation and name
-        return max(0, election.per_organisation - held[name]) if is_limited else opening.MOST_RANKED
+        is_limited = election.affiliation_limit and name
+        return max(0, election.affiliation_limit - held[name]) if is_limited else opening.MAX_RANKED_OPTIONS
 
     return count_available
 
 
 def find_offer(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate | None:
     """Return the caller's candidacy if they have been offered a vacant seat of this election."""
-    if poll.purpose != elections.VOTE or elections.get_by_key(ctx.tx, poll.subject).until <= ctx.now:
+    if (
+        poll.purpose != elections.ELECTION_PURPOSE
+        or elections.get_by_key(ctx.tx, poll.subject).term_ends_at <= ctx.now
+    ):
         return None
-    candidate = own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
-    return candidate if candidate is not None and candidate.stage == CandidateStatus.ASKED else None
+    candidate = find_own_candidate(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    return candidate if candidate is not None and candidate.status == CandidateStatus.OFFERED else None
 
 
-def list_leavers(tx: UnitOfWork, election: Election, everybody: Iterable[Candidate]) -> list[Candidate]:
+def list_vacating_winners(
+    tx: UnitOfWork, election: Election, candidates: Iterable[Candidate]
+) -> list[Candidate]:
     """List the winners who have vacated their seat.
 
     Anyone who has only left the channel may return, and keeps their seat.
     """
     held = (
         (candidate, memberships.find_by_number(tx, election.group_id, candidate.participant))
-        for candidate in everybody
-        if candidate.has_place
+        for candidate in candidates
+        if candidate.has_seat
     )
     return [candidate for candidate, member in held if member is None or member.mandate_poll_id is None]
 
 
-def is_current(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def is_current_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether a poll is worth suggesting: it is open, or has a vacant seat on offer to the caller."""
     return poll.ended_at is None or find_offer(ctx, poll) is not None
 
 
-def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Group:
+def get_group_by_id(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Group:
     """Return the group that an election job names by its id."""
-    return people.get_group(ctx.tx, int(typed))
+    return people.get_group(ctx.tx, int(text))

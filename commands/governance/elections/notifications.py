@@ -12,9 +12,9 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Text
 from bot.models.members import Role
 from bot.rendering.phrases import with_group_name
-from bot.rendering.role_labels import terms_ended
+from bot.rendering.role_labels import format_ended_terms
 from commands.governance.elections import lookup, views
-from commands.governance.elections.lookup import last_poll, list_leavers
+from commands.governance.elections.lookup import get_latest_poll, list_vacating_winners
 from commands.governance.elections.rules import OFFER_PERIOD
 from storage import audit, elections
 from storage.elections import CandidateStatus, Election
@@ -25,22 +25,22 @@ from storage.session import UnitOfWork
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield the caller's nominations, invitations to stand and vacancies, from all their groups."""
-    for election in elections.current_for(ctx.tx, ctx.person.id or 0, ctx.now):
+    for election in elections.list_current_for_person(ctx.tx, ctx.person_id.id or 0, ctx.now):
         yield from _list_nominations(ctx, election)
         yield from _list_calls_to_stand(ctx, election)
         yield from _list_vacancy_items(ctx, election)
 
 
 def _list_nominations(ctx: CommandContext[UnitOfWork], election: Election) -> Iterator[InboxItem]:
-    tx, poll = ctx.tx, lookup.last_poll(ctx.tx, election.key)
-    if poll.purpose != elections.CALL or poll.ended_at is not None:
+    tx, poll = ctx.tx, lookup.get_latest_poll(ctx.tx, election.key)
+    if poll.purpose != elections.NOMINATION_PURPOSE or poll.ended_at is not None:
         return
-    member = memberships.find_latest(tx, election.group_id, ctx.person.id or 0)
-    for candidate in elections.list_candidates(tx, election.id) if member and member.is_present else ():
+    member = memberships.find_latest(tx, election.group_id, ctx.person_id.id or 0)
+    for candidate in elections.list_candidates(tx, election.id) if member and member.is_active else ():
         if member and candidate.participant == member.number and candidate.is_nominated:
             seq = candidate.nomination_seq
-            (entry,) = audit.between(tx, election.group_id, seq - 1, seq + 1, 1)
-            nominator = audit.name_of(tx, election.group_id, entry.by or 0) or ""
+            (entry,) = audit.list_between(tx, election.group_id, seq - 1, seq + 1, 1)
+            nominator = audit.find_participant_name(tx, election.group_id, entry.actor or 0) or ""
             reason = audit.find_personal_value(tx, election.group_id, seq, "reason") or ""
             other_group = groups.get_other_group_name(tx, ctx.group_or_none, election.group_id)
             yield views.render_nomination(poll, nominator, reason, other_group)
@@ -48,11 +48,15 @@ def _list_nominations(ctx: CommandContext[UnitOfWork], election: Election) -> It
 
 def _list_calls_to_stand(ctx: CommandContext[UnitOfWork], election: Election) -> Iterable[InboxItem]:
     """Invite the caller to stand if they have no chat channel in which to see the card."""
-    tx, poll = ctx.tx, last_poll(ctx.tx, election.key)
-    if poll.purpose != elections.CALL or poll.ended_at or ctx.tx.capabilities.get(ctx.account).has_channels:
+    tx, poll = ctx.tx, get_latest_poll(ctx.tx, election.key)
+    if (
+        poll.purpose != elections.NOMINATION_PURPOSE
+        or poll.ended_at
+        or ctx.tx.capabilities.get(ctx.account).has_channels
+    ):
         return
-    member = memberships.find_latest(tx, election.group_id, ctx.person.id or 0)
-    if member is None or not member.is_present or member.role.rank > election.gives.rank:
+    member = memberships.find_latest(tx, election.group_id, ctx.person_id.id or 0)
+    if member is None or not member.is_active or member.role.rank > election.awarded_role.rank:
         return
     own_candidate = next(
         (
@@ -63,30 +67,32 @@ def _list_calls_to_stand(ctx: CommandContext[UnitOfWork], election: Election) ->
         None,
     )
     if own_candidate is None or (
-        own_candidate.stage == CandidateStatus.NONE and not own_candidate.is_nominated
+        own_candidate.status == CandidateStatus.NONE and not own_candidate.is_nominated
     ):
-        yield views.can_stand(poll, groups.get_other_group_name(tx, ctx.group_or_none, election.group_id))
+        yield views.render_call_to_stand(
+            poll, groups.get_other_group_name(tx, ctx.group_or_none, election.group_id)
+        )
 
 
 def _list_vacancy_items(ctx: CommandContext[UnitOfWork], election: Election) -> Iterator[InboxItem]:
     """Yield the offer of a vacant seat for its recipient, and a notice of it for coordinators."""
     tx, candidates = ctx.tx, elections.list_candidates(ctx.tx, election.id)
-    offered = [candidate for candidate in candidates if candidate.stage == CandidateStatus.ASKED]
-    member = memberships.find_latest(tx, election.group_id, ctx.person.id or 0) if offered else None
-    if member is None or not member.is_present:
+    offered = [candidate for candidate in candidates if candidate.status == CandidateStatus.OFFERED]
+    member = memberships.find_latest(tx, election.group_id, ctx.person_id.id or 0) if offered else None
+    if member is None or not member.is_active:
         return
-    poll = lookup.last_poll(tx, election.key)
+    poll = lookup.get_latest_poll(tx, election.key)
     other_group = groups.get_other_group_name(tx, ctx.group_or_none, election.group_id)
-    for leaver, successor in zip(list_leavers(tx, election, candidates), offered, strict=False):
-        deadline = min((successor.offered_at or ctx.now) + OFFER_PERIOD, election.until)
+    for leaver, successor in zip(list_vacating_winners(tx, election, candidates), offered, strict=False):
+        deadline = min((successor.offered_at or ctx.now) + OFFER_PERIOD, election.term_ends_at)
         if successor.participant == member.number:
             yield views.render_offer(poll, election, deadline, other_group)
-        elif member.coordinates:
+        elif member.is_coordinator:
             later = candidates[candidates.index(successor) + 1 :]
             tied = [
                 candidate.name
                 for candidate in later
-                if candidate.rank == successor.rank and candidate.stage == CandidateStatus.STANDS
+                if candidate.rank == successor.rank and candidate.status == CandidateStatus.STANDING
             ]
             yield views.render_vacancy(poll, leaver, successor, tied, other_group)
 
@@ -97,19 +103,19 @@ def list_expired_term_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxIt
     Roles for which an election is in progress are left out.
     """
     tx = ctx.tx
-    for group in groups.list_for_person(tx, ctx.person.id or 0):
-        expired = terms_of_office.over(tx, group.id, ctx.now) if group.coordinates else []
-        contested_roles = _being_elected(tx, group.id, ctx.now) if expired else set()
+    for group in groups.list_for_person(tx, ctx.person_id.id or 0):
+        expired = terms_of_office.list_expired(tx, group.id, ctx.now) if group.is_coordinator else []
+        contested_roles = _list_contested_roles(tx, group.id, ctx.now) if expired else set()
         if expired := [member for member in expired if member.role not in contested_roles]:
             can_expire = any(member.role is not Role.COORDINATOR for member in expired)
             buttons = (
                 *((make_button(Text("Let them go"), "election release", group.id),) if can_expire else ()),
-                views.elect_button(group.id),
+                views.make_new_election_button(group.id),
             )
             text = Text(
                 "{said} {sentence}",
-                said=terms_ended(member.term_until for member in expired),
-                sentence=views.names(expired),
+                said=format_ended_terms(member.term_ends_at for member in expired),
+                sentence=views.format_member_names(expired),
             )
             other_group = groups.get_other_group_name(tx, ctx.group_or_none, group.id)
             yield InboxItem(
@@ -120,9 +126,9 @@ def list_expired_term_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxIt
             )
 
 
-def _being_elected(tx: UnitOfWork, group_id: int, at: datetime) -> set[Role]:
+def _list_contested_roles(tx: UnitOfWork, group_id: int, now: datetime) -> set[Role]:
     return {
-        election.gives
-        for election in elections.current(tx, group_id, at)
-        if not last_poll(tx, election.key).ended_at
+        election.awarded_role
+        for election in elections.list_current(tx, group_id, now)
+        if not get_latest_poll(tx, election.key).ended_at
     }

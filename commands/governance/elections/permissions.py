@@ -9,50 +9,60 @@ from bot.framework.context import CommandContext
 from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
 from bot.i18n import Text
 from commands.governance.elections import lookup, views
-from commands.governance.elections.lookup import holders, last_poll, list_at_stake, own, room_of_organisations
+from commands.governance.elections.lookup import (
+    find_own_candidate,
+    get_latest_poll,
+    list_counted_holders,
+    list_outgoing_holders,
+    make_affiliation_allowance,
+)
 from commands.governance.elections.rules import is_short_period
 from commands.polls.api import opening
 from storage import elections
 from storage.elections import Candidate, CandidateStatus, Election
 from storage.members import memberships, offices
-from storage.polls import consequences
+from storage.polls import binding_polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-STOOD = DailyQuota(
+NOMINATION_QUOTA = DailyQuota(
     member=20,
-    new=10,
+    new_member=10,
     facilitator=20,
-    text=lambda n: Text("You did this {n} times today. Try again tomorrow.", n=n),
+    format_error=lambda n: Text("You did this {n} times today. Try again tomorrow.", n=n),
 )
 """The daily limit on standing and nominating, since each adds a permanent audit entry."""
 
 
-def may_ask_again(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_repeat(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the poll belongs to an election that has ended without filling a seat."""
-    if poll.purpose not in (elections.CALL, elections.VOTE):
+    if poll.purpose not in (elections.NOMINATION_PURPOSE, elections.ELECTION_PURPOSE):
         raise CommandError(Text("This poll is no election."))
-    latest = last_poll(ctx.tx, poll.subject)
-    if latest.ended_at is None or consequences.waits_for_draw(ctx.tx, latest):
-        raise CommandError(Text("This election is not over yet."), buttons=(views.details_button(latest),))
+    latest = get_latest_poll(ctx.tx, poll.subject)
+    if latest.ended_at is None or binding_polls.has_unbroken_tie(ctx.tx, latest):
+        raise CommandError(
+            Text("This election is not over yet."), buttons=(views.make_details_button(latest),)
+        )
     if any(
-        candidate.stage == CandidateStatus.ELECTED
+        candidate.status == CandidateStatus.ELECTED
         for candidate in elections.list_candidates_for_poll(ctx.tx, poll)
     ):
-        raise CommandError(Text("This election has its result."), buttons=(views.details_button(latest),))
+        raise CommandError(
+            Text("This election has its result."), buttons=(views.make_details_button(latest),)
+        )
 
 
-def may_stand(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_nominations_open(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the poll is an open call for nominations."""
-    if poll.purpose == elections.VOTE:
-        raise CommandError(Text("The time for names is over."), buttons=(views.details_button(poll),))
-    if poll.purpose != elections.CALL:
+    if poll.purpose == elections.ELECTION_PURPOSE:
+        raise CommandError(Text("The time for names is over."), buttons=(views.make_details_button(poll),))
+    if poll.purpose != elections.NOMINATION_PURPOSE:
         raise CommandError(Text("This poll is no election."))
     opening.require_open(poll, ctx.now)
 
 
 def require_eligible(
-    ctx: CommandContext[UnitOfWork], poll: Poll, election: Election, seat: memberships.Member
+    ctx: CommandContext[UnitOfWork], poll: Poll, election: Election, member: memberships.Member
 ) -> None:
     """Check that a member can be a candidate.
 
@@ -60,73 +70,78 @@ def require_eligible(
         CommandError: They have a higher role, their organisation has reached its seat limit, or a short election would
             reverse a vote against them.
     """
-    is_own = seat.id == ctx.membership.id
-    if seat.role.rank > election.gives.rank:
+    is_own = member.id == ctx.membership.id
+    if member.role.rank > election.awarded_role.rank:
         if is_own:
             raise CommandError(Text("You have a higher role already, so you cannot stand for this one."))
-        raise CommandError(Text("{name} has a higher role already. Name somebody else.", name=seat.name))
+        raise CommandError(Text("{name} has a higher role already. Name somebody else.", name=member.name))
     if is_short_period(poll.opens_at, poll.closes_at) and offices.is_disqualified(
-        ctx, seat.person_id, election.gives
+        ctx, member.person_id, election.awarded_role
     ):
         text = Text(
             "Only an election with a week of nominations can return {name} to office. Ask a facilitator to open one.",
-            name=seat.name,
+            name=member.name,
         )
-        raise CommandError(text, buttons=(views.details_button(poll),))
-    continuing = holders(ctx.tx, election, but=(*list_at_stake(ctx.tx, election), seat))
-    if not room_of_organisations(election, continuing)(seat.affiliation):
+        raise CommandError(text, buttons=(views.make_details_button(poll),))
+    continuing = list_counted_holders(
+        ctx.tx, election, excluding=(*list_outgoing_holders(ctx.tx, election), member)
+    )
+    if not make_affiliation_allowance(election, continuing)(member.affiliation):
         text = Text(
-            "{organisation} has all its places already, so you cannot stand.", organisation=seat.affiliation
+            "{organisation} has all its places already, so you cannot stand.", organisation=member.affiliation
         )
         if not is_own:
             text = Text(
                 "{name} is not eligible because {organisation} has reached its seat limit.",
-                name=seat.name,
-                organisation=seat.affiliation,
+                name=member.name,
+                organisation=member.affiliation,
             )
-        raise CommandError(text, buttons=(views.details_button(poll),))
+        raise CommandError(text, buttons=(views.make_details_button(poll),))
 
 
 def require_nomination_quota(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller has not stood or nominated too often today."""
     kinds = ("election.stood", "election.nominated")
-    spent, _ = ctx.tx.done(ctx.group.id, ctx.membership, kinds, get_quota_start(ctx), ctx.now)
-    require_quota(ctx, STOOD, spent=spent)
+    spent, _ = ctx.tx.count_recent_entries(ctx.group.id, ctx.membership, kinds, get_quota_start(ctx), ctx.now)
+    require_quota(ctx, NOMINATION_QUOTA, used=spent)
 
 
-def require_ballot_space(everybody: Iterable[Candidate], mine: Candidate | None) -> None:
+def require_ballot_space(candidates: Iterable[Candidate], own_candidate: Candidate | None) -> None:
     """Check that the ranked ballot has space for the caller besides the other candidates."""
-    if sum(candidate.stands for candidate in everybody if candidate != mine) >= opening.MOST_RANKED:
-        raise CommandError(Text("A ranking has room for {most}.", most=opening.MOST_RANKED))
+    if (
+        sum(candidate.is_standing for candidate in candidates if candidate != own_candidate)
+        >= opening.MAX_RANKED_OPTIONS
+    ):
+        raise CommandError(Text("A ranking has room for {most}.", most=opening.MAX_RANKED_OPTIONS))
 
 
-def may_withdraw(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate:
+def get_withdrawable_candidate(ctx: CommandContext[UnitOfWork], poll: Poll) -> Candidate:
     """Return the caller's candidacy or nomination, which can be given up until the vote closes.
 
     Raises:
         CommandError: The caller is neither a candidate nor a pending nominee, or the election is over.
     """
-    own_candidate = own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    own_candidate = find_own_candidate(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
     if own_candidate is None or (
-        own_candidate.stage in (CandidateStatus.NONE, CandidateStatus.WITHDREW, CandidateStatus.DECLINED)
+        own_candidate.status in (CandidateStatus.NONE, CandidateStatus.WITHDREW, CandidateStatus.DECLINED)
         and not own_candidate.is_nominated
     ):
         raise CommandError(Text("You do not stand in this election."))
-    latest = last_poll(ctx.tx, poll.subject)
-    if own_candidate.is_nominated and latest.purpose == elections.VOTE:
+    latest = get_latest_poll(ctx.tx, poll.subject)
+    if own_candidate.is_nominated and latest.purpose == elections.ELECTION_PURPOSE:
         raise CommandError(Text("You do not stand in this election."))
     if latest.ended_at is not None or latest.closes_at <= ctx.now:
-        raise CommandError(Text("This election is over."), buttons=(views.details_button(latest),))
+        raise CommandError(Text("This election is over."), buttons=(views.make_details_button(latest),))
     return own_candidate
 
 
 def require_can_nominate(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that nominations are open, or that the caller has been offered a vacant seat."""
     if lookup.find_offer(ctx, poll) is None:
-        may_stand(ctx, poll)
+        require_nominations_open(ctx, poll)
 
 
 def require_can_withdraw(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that the caller has a candidacy, a nomination or an offer to give up."""
     if lookup.find_offer(ctx, poll) is None:
-        may_withdraw(ctx, poll)
+        get_withdrawable_candidate(ctx, poll)

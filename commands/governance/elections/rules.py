@@ -18,13 +18,17 @@ OFFER_PERIOD = timedelta(days=14)
 """The time that a runner-up has to accept a vacant seat."""
 
 
-def is_short_period(opens: datetime, closes: datetime) -> bool:
+def is_short_period(opens_at: datetime, closes_at: datetime) -> bool:
     """Return whether nominations, and therefore the vote, are so short that most members could miss them."""
-    return closes < opens + WEEK - LEEWAY
+    return closes_at < opens_at + WEEK - LEEWAY
 
 
-def vote_closes(
-    group: Group, asked_at: datetime, named_at: datetime, least: timedelta, opens: datetime | None = None
+def compute_vote_deadline(
+    group: Group,
+    nominations_opened_at: datetime,
+    nominations_closed_at: datetime,
+    min_duration: timedelta,
+    opens_at: datetime | None = None,
 ) -> datetime:
     """Return when the vote of an election closes.
 
@@ -38,18 +42,24 @@ def vote_closes(
         min_duration: The shortest vote that the group's rules allow.
         opens_at: When the vote opens, if that is later than the end of the nominations.
     """
-    opens = opens or named_at
-    if named_at - asked_at < DAY:
-        return opens + max(named_at - asked_at, least)
-    days = round((start_of_day(named_at, group.zone) - start_of_day(asked_at, group.zone)) / DAY)
+    opens_at = opens_at or nominations_closed_at
+    if nominations_closed_at - nominations_opened_at < DAY:
+        return opens_at + max(nominations_closed_at - nominations_opened_at, min_duration)
+    days = round(
+        (
+            start_of_day(nominations_closed_at, group.timezone)
+            - start_of_day(nominations_opened_at, group.timezone)
+        )
+        / DAY
+    )
     # The job runs slightly after 23:59, which must not add a day.
-    earliest = (opens + least).replace(second=0, microsecond=0)
-    return max(end_of_day(opens, group.zone, days), end_of_day(earliest, group.zone))
+    earliest = (opens_at + min_duration).replace(second=0, microsecond=0)
+    return max(end_of_day(opens_at, group.timezone, days), end_of_day(earliest, group.timezone))
 
 
-def counted_at(election: Election, at: datetime) -> datetime:
+def get_seat_count_time(election: Election, result_at: datetime) -> datetime:
     """Return the time as of which free seats are counted.
 
     An election of members ends the terms that expire soon, so those seats count as free.
     """
-    return at + terms_of_office.SOON if election.gives is Role.MEMBER else at
+    return result_at + terms_of_office.RENEWAL_PERIOD if election.awarded_role is Role.MEMBER else result_at

@@ -10,30 +10,33 @@ from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import LazyText, Text
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import join_lines
-from bot.rendering.role_labels import terms_ended
+from bot.rendering.role_labels import format_ended_terms
 from commands.governance.elections import views
 from storage.groups import seat_limits
 from storage.members import memberships, terms_of_office
 from storage.session import UnitOfWork
 
 
-def on_pinned_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def summarize_expired_terms(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a pinned-card line if any terms of office have expired."""
-    if expired := terms_of_office.over(context.tx, context.group.id, context.now):
-        yield SummaryItem(context.now, terms_ended(member.term_until for member in expired))
+    if expired := terms_of_office.list_expired(context.tx, context.group.id, context.now):
+        yield SummaryItem(context.now, format_ended_terms(member.term_ends_at for member in expired))
 
 
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Render the coordinators, expired terms and free seats for the group's page."""
     tx, group = ctx.tx, ctx.group
-    if group.stage is GroupStatus.CLOSED:
+    if group.status is GroupStatus.CLOSED:
         return ()
     rows: list[tuple[LazyText, LazyText]] = []
     if coordinators := memberships.list_coordinators(tx, group.id):
-        rows.append((Text("Who coordinates"), join_lines(*map(views.holder, coordinators))))
-    if expired := terms_of_office.over(tx, group.id, ctx.now):
+        rows.append((Text("Who coordinates"), join_lines(*map(views.format_office_holder, coordinators))))
+    if expired := terms_of_office.list_expired(tx, group.id, ctx.now):
         rows.append(
-            (Text("Terms", context="of office"), terms_ended(member.term_until for member in expired))
+            (
+                Text("Terms", context="of office"),
+                format_ended_terms(member.term_ends_at for member in expired),
+            )
         )
-    rows += ((Text("Places"), free) for free in seat_limits.free(tx, group.id, ctx.now))
+    rows += ((Text("Places"), free) for free in seat_limits.describe_vacancies(tx, group.id, ctx.now))
     return (FieldList(tuple(rows)),) if rows else ()

@@ -8,7 +8,17 @@ from datetime import datetime
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, StatusLine, make_button
 from bot.framework.buttons import make_inverse_buttons
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, TextArg, join_and, verbatim
+from bot.i18n import (
+    Bold,
+    LazyText,
+    Plural,
+    RelativeTime,
+    ShortDateTime,
+    Text,
+    TextArg,
+    join_and,
+    verbatim_text,
+)
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from bot.rendering.phrases import (
@@ -20,134 +30,140 @@ from bot.rendering.phrases import (
     text_or_erased,
     with_group_name,
 )
-from bot.rendering.role_labels import format_role, in_a_row, term_day, with_term
+from bot.rendering.role_labels import format_role, format_term_end, format_term_number, with_term
 from storage.elections import Candidate, CandidateStatus, Election
 from storage.members.memberships import Member
 from storage.members.terms_of_office import Office
 from storage.polls.polls import PollBase
 
-NAMED = 20
+MAX_NAMES = 20
 """Names that are listed in one sentence. Any others are only counted."""
-_AGAIN = Text("Ask again")
-NOMINATE = Text("Nominate somebody")
+_REPEAT_LABEL = Text("Ask again")
+NOMINATE_LABEL = Text("Nominate somebody")
 
 
-def _button(poll: PollBase, label: LazyText, path: str, **values: str) -> Button:
+def _make_poll_button(poll: PollBase, label: LazyText, path: str, **values: str) -> Button:
     return make_button(label, path, poll.group_id, poll=poll.key, **values)
 
 
-def details_button(poll: PollBase) -> Button:
+def make_details_button(poll: PollBase) -> Button:
     """Make the button that shows a poll's details."""
-    return _button(poll, Text("Details"), "poll show")
+    return _make_poll_button(poll, Text("Details"), "poll show")
 
 
-def vote_button(poll: PollBase) -> Button:
+def make_vote_button(poll: PollBase) -> Button:
     """Make the button that leads from the call for nominations to the vote."""
-    return _button(poll, Text("Show the vote"), "poll show")
+    return _make_poll_button(poll, Text("Show the vote"), "poll show")
 
 
-def again_button(poll: PollBase, label: LazyText = _AGAIN) -> Button:
+def make_repeat_button(poll: PollBase, label: LazyText = _REPEAT_LABEL) -> Button:
     """Make the button that repeats a failed election."""
-    return _button(poll, label, "election again")
+    return _make_poll_button(poll, label, "election again")
 
 
-def stand_button(poll: PollBase, *, has_stood: bool = False) -> Button:
+def make_stand_button(poll: PollBase, *, has_stood: bool = False) -> Button:
     """Make the button that opens the form for standing, or for editing one's statement."""
-    return _button(
+    return _make_poll_button(
         poll, Text("Edit statement") if has_stood else Text("Stand"), "election stand", window="yes"
     )
 
 
-def nominate_button(poll: PollBase) -> Button:
+def make_nominate_button(poll: PollBase) -> Button:
     """Make the button that nominates another member."""
-    return _button(poll, NOMINATE, "election nominate")
+    return _make_poll_button(poll, NOMINATE_LABEL, "election nominate")
 
 
-def decline_button(poll: PollBase) -> Button:
+def make_decline_button(poll: PollBase) -> Button:
     """Make the button that declines a nomination or a vacant seat."""
-    return _button(poll, Text("Decline"), "election withdraw")
+    return _make_poll_button(poll, Text("Decline"), "election withdraw")
 
 
-def make_answer_buttons(poll: PollBase) -> tuple[Button, ...]:
+def make_response_buttons(poll: PollBase) -> tuple[Button, ...]:
     """Return the buttons that answer a nomination or the offer of a vacant seat."""
-    return _button(poll, Text("Accept"), "election stand"), decline_button(poll)
+    return _make_poll_button(poll, Text("Accept"), "election stand"), make_decline_button(poll)
 
 
-def withdraw_button(poll: PollBase) -> Button:
+def make_withdraw_button(poll: PollBase) -> Button:
     """Make the button that withdraws the caller's candidacy."""
-    return _button(poll, Text("Stand no longer"), "election withdraw")
+    return _make_poll_button(poll, Text("Stand no longer"), "election withdraw")
 
 
-def elect_button(group_id: int) -> Button:
+def make_new_election_button(group_id: int) -> Button:
     """Make the button that opens a new election."""
     return make_button(Text("New election"), "election open", group_id)
 
 
-def names(holders: Sequence[Member]) -> LazyText:
+def format_member_names(members: Sequence[Member]) -> LazyText:
     """Format members' names as a sentence, abbreviating a long list."""
-    return Text("{answers}.", answers=list_with_overflow([member.name for member in holders], NAMED))
+    return Text("{answers}.", answers=list_with_overflow([member.name for member in members], MAX_NAMES))
 
 
-def place(election: Election) -> LazyText:
+def format_office(election: Election) -> LazyText:
     """Format the role that an election awards, with the end of its term."""
-    return with_term(format_role(election.gives), election.until)
+    return with_term(format_role(election.awarded_role), election.term_ends_at)
 
 
-def holder(seat: Member) -> LazyText:
+def format_office_holder(member: Member) -> LazyText:
     """Format a member's name, adding the end of the term for a coordinator who has one."""
-    if seat.term_until is None or seat.role is not Role.COORDINATOR:
-        return name_or_erased(seat.name)
-    return Text("{name}, until {day}", name=seat.name, day=term_day(seat.term_until))
+    if member.term_ends_at is None or member.role is not Role.COORDINATOR:
+        return name_or_erased(member.name)
+    return Text("{name}, until {day}", name=member.name, day=format_term_end(member.term_ends_at))
 
 
-def about(election: Election, going: Sequence[Member]) -> Paragraph:
+def render_election_summary(election: Election, outgoing: Sequence[Member]) -> Paragraph:
     """Render the number of seats, the outgoing holders and the affiliation limit."""
     texts: list[LazyText] = [
-        Plural("{n} place: {place}.", "{n} places: {place}.", n=election.places, place=place(election))
+        Plural("{n} place: {place}.", "{n} places: {place}.", n=election.seats, place=format_office(election))
     ]
-    if going:
-        texts.append(Text("These terms end with the result: {names}", names=names(going)))
-    if election.per_organisation:
+    if outgoing:
+        texts.append(Text("These terms end with the result: {names}", names=format_member_names(outgoing)))
+    if election.affiliation_limit:
         texts.append(
             Plural(
                 "One organisation has {n} place at most.",
                 "One organisation has {n} places at most.",
-                n=election.per_organisation,
+                n=election.affiliation_limit,
             )
         )
     return Paragraph(join_lines(*texts))
 
 
-def posted(poll: PollBase, election: Election, going: Sequence[Member]) -> Reply:
+def render_election_opened(poll: PollBase, election: Election, outgoing: Sequence[Member]) -> Reply:
     """Render the confirmation that nominations have opened, with an Undo button."""
     deadline = Text(
         "People can stand until {closes}. Then members vote.", closes=ShortDateTime(poll.closes_at)
     )
     undo_buttons = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
-    summary = Paragraph(join_lines(about(election, going).text, deadline))
-    return Reply((StatusLine(Text("Posted:"), verbatim(poll.question)), summary, ButtonRow(undo_buttons)))
-
-
-def question(standing: Sequence[str], election: Election) -> LazyText:
-    """Format the yes/no question of an election with a single candidate."""
-    return Text(
-        "Do you elect {names} as {role} until {day}?",
-        names=join_and(*standing),
-        role=format_role(election.gives),
-        day=term_day(election.until),
+    summary = Paragraph(join_lines(render_election_summary(election, outgoing).text, deadline))
+    return Reply(
+        (StatusLine(Text("Posted:"), verbatim_text(poll.question)), summary, ButtonRow(undo_buttons))
     )
 
 
-def candidates(everybody: Sequence[Candidate], *, with_statements: bool, is_over: bool) -> Iterator[Block]:
+def format_confirmation_question(candidate_names: Sequence[str], election: Election) -> LazyText:
+    """Format the yes/no question of an election with a single candidate."""
+    return Text(
+        "Do you elect {names} as {role} until {day}?",
+        names=join_and(*candidate_names),
+        role=format_role(election.awarded_role),
+        day=format_term_end(election.term_ends_at),
+    )
+
+
+def render_candidates(
+    entries: Sequence[Candidate], *, with_statements: bool, is_over: bool
+) -> Iterator[Block]:
     """Render a paragraph for each candidate, in the order of the result once there is one."""
-    listed = (candidate for candidate in everybody if candidate.option or (candidate.stands and not is_over))
+    listed = (
+        candidate for candidate in entries if candidate.option or (candidate.is_standing and not is_over)
+    )
     for candidate in sorted(listed, key=lambda candidate: (not candidate.rank, candidate.rank)):
-        notes: list[TextArg] = [candidate.organisation] if candidate.organisation else []
+        notes: list[TextArg] = [candidate.organization] if candidate.organization else []
         if candidate.term > 1:
-            notes.append(in_a_row(candidate.term))
-        if candidate.stage == CandidateStatus.WITHDREW or not (candidate.role or candidate.rank):
+            notes.append(format_term_number(candidate.term))
+        if candidate.status == CandidateStatus.WITHDREW or not (candidate.role or candidate.rank):
             notes.append(Text("no longer standing"))
-        if candidate.stage == CandidateStatus.FOLLOWED:
+        if candidate.status == CandidateStatus.SUCCEEDED:
             notes.append(Text("followed later"))
         name = Bold(name_or_erased(candidate.name))
         title = (
@@ -160,38 +176,47 @@ def candidates(everybody: Sequence[Candidate], *, with_statements: bool, is_over
         )
 
 
-def stands(poll: PollBase, statement: str) -> Reply:
+def render_candidacy_saved(poll: PollBase, statement: str) -> Reply:
     """Render the confirmation that the caller is a candidate."""
-    buttons = ButtonRow((stand_button(poll, has_stood=True), withdraw_button(poll)))
+    buttons = ButtonRow((make_stand_button(poll, has_stood=True), make_withdraw_button(poll)))
     quoted = (Paragraph(text_or_erased(statement)),) if statement else ()
-    return Reply((StatusLine(Text("You stand:"), verbatim(poll.question)), *quoted, buttons))
+    return Reply((StatusLine(Text("You stand:"), verbatim_text(poll.question)), *quoted, buttons))
 
 
-def withdrew(poll: PollBase, back: Sequence[Button]) -> Reply:
+def render_candidacy_withdrawn(poll: PollBase, undo_buttons: Sequence[Button]) -> Reply:
     """Render the confirmation that the caller has withdrawn."""
-    return Reply((StatusLine(Text("You stand no longer:"), verbatim(poll.question)), ButtonRow(tuple(back))))
+    return Reply(
+        (
+            StatusLine(Text("You stand no longer:"), verbatim_text(poll.question)),
+            ButtonRow(tuple(undo_buttons)),
+        )
+    )
 
 
-def can_stand(poll: PollBase, elsewhere: str) -> InboxItem:
+def render_call_to_stand(poll: PollBase, other_group: str) -> InboxItem:
     """Render the inbox item that invites a member to stand for election."""
     closes = RelativeTime(poll.closes_at)
     text = Text("{question} Stand by {closes}.", question=Bold(end_sentence(poll.question)), closes=closes)
-    deadline = with_group_name(elsewhere, Text("Stand by {closes}.", closes=ShortDateTime(poll.closes_at)))
+    deadline = with_group_name(other_group, Text("Stand by {closes}.", closes=ShortDateTime(poll.closes_at)))
     list_item = ListItem(
-        poll.short, verbatim(poll.question), deadline, poll.closes_at, buttons=(stand_button(poll),)
+        poll.short_id,
+        verbatim_text(poll.question),
+        deadline,
+        poll.closes_at,
+        buttons=(make_stand_button(poll),),
     )
-    buttons = stand_button(poll), details_button(poll)
+    buttons = make_stand_button(poll), make_details_button(poll)
     return InboxItem(
-        with_group_name(elsewhere, text),
+        with_group_name(other_group, text),
         buttons,
-        due=poll.closes_at,
-        at_once=False,
+        due_at=poll.closes_at,
+        notify_immediately=False,
         has_card=True,
         page=list_item,
     )
 
 
-def render_nomination(poll: PollBase, nominator: str, reason: str, elsewhere: str) -> InboxItem:
+def render_nomination(poll: PollBase, nominator: str, reason: str, other_group: str) -> InboxItem:
     """Render the inbox item that asks a nominee to accept."""
     text: LazyText = Text(
         "{name} has nominated you: {question} Answer by {closes}.",
@@ -200,17 +225,17 @@ def render_nomination(poll: PollBase, nominator: str, reason: str, elsewhere: st
         closes=RelativeTime(poll.closes_at),
     )
     return InboxItem(
-        with_group_name(elsewhere, join_lines(text, text_or_erased(reason)) if reason else text),
-        make_answer_buttons(poll),
-        due=poll.closes_at,
+        with_group_name(other_group, join_lines(text, text_or_erased(reason)) if reason else text),
+        make_response_buttons(poll),
+        due_at=poll.closes_at,
         has_reminder=True,
         key=f"{poll.key} nomination",
-        page=poll.short,
+        page=poll.short_id,
     )
 
 
 def render_vacancy(
-    poll: PollBase, leaver: Candidate, successor: Candidate, tied: Sequence[str], elsewhere: str
+    poll: PollBase, leaver: Candidate, successor: Candidate, tied: Sequence[str], other_group: str
 ) -> InboxItem:
     """Render the inbox item that informs coordinators of a vacancy. `tied` names others of the successor's rank."""
     text: LazyText = Text(
@@ -224,41 +249,49 @@ def render_vacancy(
         )
         text = join_lines(text, tie)
     key = f"{poll.key} {successor.participant}"
-    return InboxItem(with_group_name(elsewhere, text), (details_button(poll),), key=key, page=poll.short)
+    return InboxItem(
+        with_group_name(other_group, text), (make_details_button(poll),), key=key, page=poll.short_id
+    )
 
 
-def render_offer(poll: PollBase, election: Election, deadline: datetime, elsewhere: str) -> InboxItem:
+def render_offer(poll: PollBase, election: Election, deadline: datetime, other_group: str) -> InboxItem:
     """Render the inbox item that offers a vacant seat."""
     text = Text(
         "A seat is vacant, and you were next in the vote: {place}. Answer by {deadline}.",
-        place=Bold(place(election)),
+        place=Bold(format_office(election)),
         deadline=RelativeTime(deadline),
     )
     return InboxItem(
-        with_group_name(elsewhere, text),
-        make_answer_buttons(poll),
-        due=deadline,
+        with_group_name(other_group, text),
+        make_response_buttons(poll),
+        due_at=deadline,
         has_reminder=True,
-        names=True,
+        mention_if_unreachable=True,
         key=f"{poll.key} offer",
-        page=poll.short,
+        page=poll.short_id,
     )
 
 
-def stay(coordinators: Sequence[str]) -> LazyText:
+def format_coordinators_remain(coordinators: Sequence[str]) -> LazyText:
     """Format the notice that coordinators remain in office until members have voted."""
     return Text("Coordinators stay until members have voted: {names}.", names=join_and(*coordinators))
 
 
-def released(going: Sequence[Member], staying: Sequence[str], group_id: int, back: Sequence[Button]) -> Reply:
+def render_terms_expired(
+    outgoing: Sequence[Member], coordinators: Sequence[str], group_id: int, undo_buttons: Sequence[Button]
+) -> Reply:
     """Render the new roles of those whose terms were ended, and the coordinators who remain."""
     texts: list[LazyText] = []
     for role, label in (
         (Role.MEMBER, Text("Members from now on:")),
         (Role.OBSERVER, Text("Observers from now on:")),
     ):
-        if affected := [member for member in going if Office.after_term(member).role is role]:
-            texts.append(Text("{label} {names}", label=Bold(label), names=names(affected)))
-    if staying:
-        return Reply.of(join_lines(*texts, stay(staying)), *back, elect_button(group_id))
-    return Reply.of(join_lines(*texts), *back)
+        if affected := [member for member in outgoing if Office.after_term(member).role is role]:
+            texts.append(Text("{label} {names}", label=Bold(label), names=format_member_names(affected)))
+    if coordinators:
+        return Reply.from_text(
+            join_lines(*texts, format_coordinators_remain(coordinators)),
+            *undo_buttons,
+            make_new_election_button(group_id),
+        )
+    return Reply.from_text(join_lines(*texts), *undo_buttons)

@@ -9,8 +9,8 @@ from bot.framework.summaries import SummarySection
 from bot.i18n import Text
 from commands.governance.liaisons import commands, jobs, lookup, notifications, permissions, summaries
 from commands.governance.liaisons.handlers import requests, show, transitions
-from commands.governance.liaisons.handlers.requests import restore
-from commands.polls.api.opening import ConsequenceDue, PollReopened
+from commands.governance.liaisons.handlers.requests import undo_last_event
+from commands.polls.api.opening import BindingPollEnded, PollReopened
 from storage import liaisons
 from storage.session import UnitOfWork
 
@@ -18,57 +18,94 @@ feature = Feature[UnitOfWork](
     name="request",
     description=Text("requests: groups ask each other"),
     commands=(
-        Handler(commands.Ask, requests.ask, customize_form=requests.window, alone=show.alone),
-        Handler(commands.List, show.list_requests),
-        Handler(commands.Show, show.show),
-        Handler(commands.Take, requests.take, {"request": permissions.may_take}, undo=restore),
-        Handler(commands.Move, requests.move, {"request": permissions.may_move}, undo=restore),
-        Handler(commands.Pass, requests.pass_on, {"request": permissions.may_hand_over}, undo=restore),
-        Handler(commands.Answer, requests.answer, {"request": permissions.may_answer}, undo=restore),
-        Handler(commands.Dispute, requests.dispute, {"request": permissions.may_dispute}, undo=restore),
-        Handler(commands.Consult, requests.consult, {"request": permissions.may_hand_over}),
-        Handler(commands.Accept, requests.accept, {"request": permissions.may_accept}, undo=restore),
         Handler(
-            commands.Decline,
-            requests.decline,
-            {"request": permissions.may_decline},
-            undo=restore,
+            commands.SendLiaison,
+            requests.send_request,
+            customize_form=requests.customize_send_form,
+            overview=show.show_overview,
+        ),
+        Handler(commands.ListLiaisons, show.list_requests),
+        Handler(commands.ShowLiaison, show.show_request),
+        Handler(
+            commands.ClaimLiaison,
+            requests.claim_request,
+            {"request": permissions.require_can_claim},
+            undo=undo_last_event,
         ),
         Handler(
-            commands.Withdraw,
-            requests.withdraw,
-            {"request": permissions.may_withdraw},
-            undo=restore,
+            commands.RescheduleLiaison,
+            requests.reschedule_request,
+            {"request": permissions.require_can_reschedule},
+            undo=undo_last_event,
+        ),
+        Handler(
+            commands.ReferLiaison,
+            requests.refer_request,
+            {"request": permissions.require_can_refer},
+            undo=undo_last_event,
+        ),
+        Handler(
+            commands.RespondToLiaison,
+            requests.respond_to_request,
+            {"request": permissions.require_can_respond},
+            undo=undo_last_event,
+        ),
+        Handler(
+            commands.DisputeResponse,
+            requests.dispute_response,
+            {"request": permissions.require_can_dispute},
+            undo=undo_last_event,
+        ),
+        Handler(
+            commands.ConsultOnLiaison, requests.consult_members, {"request": permissions.require_can_refer}
+        ),
+        Handler(
+            commands.AcceptResponse,
+            requests.accept_response,
+            {"request": permissions.require_can_accept},
+            undo=undo_last_event,
+        ),
+        Handler(
+            commands.DeclineLiaison,
+            requests.decline_request,
+            {"request": permissions.require_can_decline},
+            undo=undo_last_event,
+        ),
+        Handler(
+            commands.WithdrawLiaison,
+            requests.withdraw_request,
+            {"request": permissions.require_can_withdraw},
+            undo=undo_last_event,
         ),
     ),
     jobs=(Job("request follow", "request", jobs.follow_up_request),),
     entities=(
         Lookup(
             "request",
-            lookup.find,
-            lookup.suggest,
-            letter="Q",
-            which=Text("Which request do you mean?"),
-            began=lookup.public_since,
+            lookup.get_request,
+            lookup.suggest_requests,
+            id_prefix="Q",
+            choice_prompt=Text("Which request do you mean?"),
+            get_start_time=lookup.get_visibility_time,
         ),
         Lookup(
-            "receiver", lookup.find_receiver, lookup.suggest_receivers, lambda receiver: receiver.unique_name
+            "receiver", lookup.get_recipient, lookup.suggest_recipients, lambda receiver: receiver.unique_name
         ),
     ),
     messages=(
-        MessageType(transitions.OFFER, notifications.offer_card),
-        MessageType(transitions.ANSWER, notifications.answer_card),
+        MessageType(transitions.OFFER_CARD_KIND, notifications.render_offer_message),
+        MessageType(transitions.RESPONSE_CARD_KIND, notifications.render_response_message),
     ),
     listeners={
-        ConsequenceDue: requests.call_ended,
-        PollReopened: requests.call_reopened,
-        GroupClosing: requests.group_closes,
+        BindingPollEnded: requests.respond_with_outcome,
+        PollReopened: requests.resume_consultation,
+        GroupClosing: requests.settle_requests_on_close,
     },
     hooks=(
-        hooks.inbox(notifications.needs, precheck=(liaisons.WAITING,)),
-        hooks.summary_items({SummarySection.WORK: summaries.work}),
-        hooks.group_page(summaries.on_group_page),
-        hooks.email_updates(notifications.answers),
+        hooks.inbox(notifications.list_inbox_items, precheck=(liaisons.INBOX_QUERY,)),
+        hooks.summary_items({SummarySection.ASSIGNMENTS: summaries.summarize_pending_requests}),
+        hooks.group_page(summaries.render_group_section),
+        hooks.email_updates(notifications.list_response_updates),
     ),
     # None of these is public, because they quote other groups.
     audit={
@@ -86,6 +123,6 @@ feature = Feature[UnitOfWork](
         "request.declined": Text("Request given back"),
         "request.withdrawn": Text("Request withdrawn"),
         "request.lapsed": Text("Request not taken in time"),
-        transitions.UNDONE: Text("Change of a request undone"),
+        transitions.UNDONE_AUDIT_KIND: Text("Change of a request undone"),
     },
 )

@@ -17,16 +17,16 @@ from bot.framework.commands import (
 )
 from bot.framework.params import BoolParam, DateTimeParam, EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
-from storage.groups.subgroups import OtherGroup
-from storage.liaisons import LiaisonRequest, Recipient
+from storage.groups.subgroups import AddressableGroup
+from storage.liaisons import LiaisonRecipient, LiaisonRequest
 
-ANSWER = 2000
-REASON = 500
-_WHY = LongTextParam(description=Text("why"), label=Text("Why?"), max_length=REASON)
-_WHICH_GROUP = Text("Which group?")
+MAX_RESPONSE_LENGTH = 2000
+MAX_REASON_LENGTH = 500
+_REASON_PARAM = LongTextParam(description=Text("why"), label=Text("Why?"), max_length=MAX_REASON_LENGTH)
+_GROUP_LABEL = Text("Which group?")
 
 
-class Ask(Command):
+class SendLiaison(Command):
     path = "request ask"
     aliases = ("request", "request add")
     description = Text("Ask another group for something")
@@ -38,21 +38,21 @@ class Ask(Command):
 
     text: Annotated[str, TextParam(description=Text("what you ask for"), label=Text("What do you ask for?"))]
     who: Annotated[
-        Recipient,
+        LiaisonRecipient,
         EntityParam(
             "receiver",
             description=Text("a group, or anybody"),
-            label=_WHICH_GROUP,
+            label=_GROUP_LABEL,
             hint=Text("Its name, the address of its page, or “anybody”."),
             bare=True,
         ),
     ]
     due: Annotated[
-        datetime | None, DateTimeParam(description=Text("by when"), label=Text("Answer by"), day=True)
+        datetime | None, DateTimeParam(description=Text("by when"), label=Text("Answer by"), date_only=True)
     ] = None
 
 
-class List(Command):
+class ListLiaisons(Command):
     path = "request list"
     aliases = ("requests",)
     description = Text("Show what groups ask of each other")
@@ -66,7 +66,7 @@ class List(Command):
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
-class OfRequest(Command):
+class LiaisonCommand(Command):
     """Base class of the commands about one request.
 
     A member who claimed an open offer needs no higher role to work on it.
@@ -75,7 +75,7 @@ class OfRequest(Command):
     request: Annotated[LiaisonRequest, EntityParam("request", description=Text("which request, such as Q-1"))]
 
 
-class Show(OfRequest):
+class ShowLiaison(LiaisonCommand):
     path = "request show"
     description = Text("Show a request and its answer")
     permission = Permission.ANYONE
@@ -84,13 +84,13 @@ class Show(OfRequest):
     entry_points = (Page("Q-"), Modal())
 
 
-class Take(OfRequest):
+class ClaimLiaison(LiaisonCommand):
     path = "request take"
     description = Text("Take a request that is for anybody")
     example = "/request take Q-1"
 
 
-class Consult(OfRequest):
+class ConsultOnLiaison(LiaisonCommand):
     path = "request consult"
     aliases = ("request call",)
     description = Text("Ask members, and send their result back")
@@ -102,7 +102,7 @@ class Consult(OfRequest):
     question: Annotated[str, TextParam(description=Text("what is proposed"), label=Text("Proposal"))] = ""
 
 
-class Move(OfRequest):
+class RescheduleLiaison(LiaisonCommand):
     path = "request due"
     description = Text("Change when the answer is due")
     title = Text("More time")
@@ -111,12 +111,14 @@ class Move(OfRequest):
 
     when: Annotated[
         datetime,
-        DateTimeParam(description=Text("by when"), label=Text("Answer by"), day=True, moves="due_at"),
+        DateTimeParam(
+            description=Text("by when"), label=Text("Answer by"), date_only=True, reschedules="due_at"
+        ),
     ]
-    reason: Annotated[str, _WHY] = ""
+    reason: Annotated[str, _REASON_PARAM] = ""
 
 
-class Answer(OfRequest):
+class RespondToLiaison(LiaisonCommand):
     path = "request answer"
     description = Text("Answer a request")
     title = Text("Answer")
@@ -124,19 +126,22 @@ class Answer(OfRequest):
     form = FormSpec(Text("Send answer"), ("interim",))
 
     text: Annotated[
-        str, LongTextParam(description=Text("your answer"), label=Text("Your answer"), max_length=ANSWER)
+        str,
+        LongTextParam(
+            description=Text("your answer"), label=Text("Your answer"), max_length=MAX_RESPONSE_LENGTH
+        ),
     ]
     interim: Annotated[
         bool,
         BoolParam(
             description=Text("yes: you are still working on it"),
             label=Text("Is more to come?"),
-            tick=Text("We are still working on it"),
+            checkbox_label=Text("We are still working on it"),
         ),
     ] = False
 
 
-class Pass(OfRequest):
+class ReferLiaison(LiaisonCommand):
     path = "request pass"
     aliases = ("request forward",)
     description = Text("Pass a request on to another group")
@@ -146,27 +151,30 @@ class Pass(OfRequest):
     form = FormSpec(title, ("note",))
 
     to: Annotated[
-        OtherGroup, EntityParam("other group", description=Text("which group"), label=_WHICH_GROUP, bare=True)
+        AddressableGroup,
+        EntityParam("other group", description=Text("which group"), label=_GROUP_LABEL, bare=True),
     ]
     note: Annotated[
         str,
         LongTextParam(
-            description=Text("what they should know"), label=Text("What should they know?"), max_length=REASON
+            description=Text("what they should know"),
+            label=Text("What should they know?"),
+            max_length=MAX_REASON_LENGTH,
         ),
     ] = ""
 
 
-class Decline(OfRequest):
+class DeclineLiaison(LiaisonCommand):
     path = "request decline"
     description = Text("Give a request back")
     title = Text("Not us")
     example = "/request decline Q-1"
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    reason: Annotated[str, _WHY] = ""
+    reason: Annotated[str, _REASON_PARAM] = ""
 
 
-class Dispute(OfRequest):
+class DisputeResponse(LiaisonCommand):
     path = "request dispute"
     description = Text("Say why an answer is not enough")
     title = Text("Not enough")
@@ -176,11 +184,13 @@ class Dispute(OfRequest):
 
     reason: Annotated[
         str,
-        LongTextParam(description=Text("what is missing"), label=Text("What is missing?"), max_length=REASON),
+        LongTextParam(
+            description=Text("what is missing"), label=Text("What is missing?"), max_length=MAX_REASON_LENGTH
+        ),
     ]
 
 
-class Accept(OfRequest):
+class AcceptResponse(LiaisonCommand):
     path = "request accept"
     aliases = ("request close", "request done")
     description = Text("Accept the answer to a request")
@@ -190,7 +200,7 @@ class Accept(OfRequest):
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
 
-class Withdraw(OfRequest):
+class WithdrawLiaison(LiaisonCommand):
     path = "request withdraw"
     description = Text("Withdraw a request of your group")
     title = Text("Withdraw request")
@@ -198,4 +208,4 @@ class Withdraw(OfRequest):
     example = Text('/request withdraw Q-1 "We found a room"')
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    reason: Annotated[str, _WHY] = ""
+    reason: Annotated[str, _REASON_PARAM] = ""

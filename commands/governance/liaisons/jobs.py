@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from commands.governance.liaisons.handlers import transitions
-from commands.governance.liaisons.rules import Kind
-from storage.liaisons import LiaisonRequest, RequestStatus
+from commands.governance.liaisons.rules import LiaisonEventKind
+from storage.liaisons import LiaisonRequest, LiaisonStatus
 from storage.session import UnitOfWork
 
 
 def follow_up_request(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Let an unclaimed offer lapse, or send a reminder of a request that still needs a response."""
-    if request.state == RequestStatus.OFFERED and request.due_at <= ctx.now:
-        transitions.take(ctx, request, Kind.LAPSED, state=RequestStatus.LAPSED)
-    elif request.owes_answer:
-        transitions.remind(ctx, request)
+    if request.state == LiaisonStatus.OFFERED and request.due_at <= ctx.now:
+        transitions.apply_event(ctx, request, LiaisonEventKind.LAPSED, state=LiaisonStatus.LAPSED)
+    elif request.needs_response:
+        transitions.send_request_reminder(ctx, request)

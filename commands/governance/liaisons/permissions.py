@@ -5,137 +5,145 @@ from __future__ import annotations
 from bot.blocks import Button, make_button
 from bot.errors import CommandError, permission_denied
 from bot.framework.context import CommandContext
-from bot.framework.error_replies import role_needed
-from bot.framework.permissions import can_use
+from bot.framework.error_replies import explain_required_role
+from bot.framework.permissions import can_use_command
 from bot.framework.quotas import get_quota_start
 from bot.framework.signature import get_signature
 from bot.i18n import ShortDay, Text
 from bot.models.members import Role
 from commands.governance.liaisons import views
-from commands.governance.liaisons.lookup import read
-from commands.governance.liaisons.rules import MOST_A_DAY, MOST_STEPS, MOST_WAITING, MOST_WITHDRAWN, WEEK
+from commands.governance.liaisons.lookup import make_caller_view
+from commands.governance.liaisons.rules import (
+    MAX_CONSECUTIVE_WITHDRAWALS,
+    MAX_DAILY_REQUESTS,
+    MAX_EVENTS,
+    MAX_PENDING_REQUESTS,
+    WEEK,
+)
 from storage import liaisons
 from storage.groups import subgroups
-from storage.groups.subgroups import OtherGroup
-from storage.liaisons import LiaisonRequest, RequestStatus
-from storage.polls import consequences
+from storage.groups.subgroups import AddressableGroup
+from storage.liaisons import LiaisonRequest, LiaisonStatus
+from storage.polls import binding_polls
 from storage.session import UnitOfWork
 
-_OFFERS_LOOKED_AT = 1000
+_MAX_OFFERS_SCANNED = 1000
 
 
-def _refusal(ctx: CommandContext[UnitOfWork], request: LiaisonRequest, text: Text) -> CommandError:
+def _make_status_error(ctx: CommandContext[UnitOfWork], request: LiaisonRequest, text: Text) -> CommandError:
     """Make an error that includes the request's status, which tells who has to act next."""
-    status = views.status(read(ctx, request))
+    status = views.format_status(make_caller_view(ctx, request))
     return CommandError(
-        Text("{said} {sentence}", said=text, sentence=status), buttons=(views.details(request),)
+        Text("{said} {sentence}", said=text, sentence=status), buttons=(views.make_details_button(request),)
     )
 
 
-def _must_speak_for_group(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    has_claimed = request.holder_id == ctx.group.id and request.taken_by == ctx.membership.number
-    if not has_claimed and ctx.membership.acts_as.rank < Role.FACILITATOR.rank:
-        raise permission_denied(role_needed(ctx, Role.FACILITATOR))
+def _require_representative(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+    has_claimed = request.assigned_group_id == ctx.group.id and request.claimed_by == ctx.membership.number
+    if not has_claimed and ctx.membership.effective_role.rank < Role.FACILITATOR.rank:
+        raise permission_denied(explain_required_role(ctx, Role.FACILITATOR))
 
 
-def may_answer(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_can_respond(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller may respond for the assigned group, or for one that referred the request.
 
     A group that refers a request remains responsible for it.
     """
-    is_recipient = request.holder_id == ctx.group.id or request.asker_id != ctx.group.id
-    if request.left_at or not request.owes_answer or not is_recipient:
-        raise _refusal(ctx, request, Text("This request does not wait for your group."))
-    _must_speak_for_group(ctx, request)
+    is_recipient = request.assigned_group_id == ctx.group.id or request.sender_id != ctx.group.id
+    if request.last_visible_event or not request.needs_response or not is_recipient:
+        raise _make_status_error(ctx, request, Text("This request does not wait for your group."))
+    _require_representative(ctx, request)
 
 
-def may_work(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_assigned(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the request is assigned to the caller's group, and that the caller may work on it."""
-    may_answer(ctx, request)
-    if request.holder_id != ctx.group.id:
-        raise _refusal(ctx, request, Text("This request does not wait for your group."))
-    must_have_room(ctx, request)
+    require_can_respond(ctx, request)
+    if request.assigned_group_id != ctx.group.id:
+        raise _make_status_error(ctx, request, Text("This request does not wait for your group."))
+    require_below_event_limit(ctx, request)
 
 
-def must_have_room(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_below_event_limit(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the request's history has not reached `MAX_EVENTS`."""
-    if len(liaisons.steps(ctx.tx, request.id)) >= MOST_STEPS:
+    if len(liaisons.list_events(ctx.tx, request.id)) >= MAX_EVENTS:
         raise CommandError(Text("This request has changed very often. End it, and begin a new one."))
 
 
-def may_hand_over(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_can_refer(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller may refer the request to another group, or put it to the members."""
-    may_work(ctx, request)
-    if consequences.running_about(ctx.tx, ctx.group.id, consequences.REQUEST, request.key):
-        raise _refusal(ctx, request, Text("Wait for the result, or cancel the call."))
+    require_assigned(ctx, request)
+    if binding_polls.find_conflicting_poll(ctx.tx, ctx.group.id, binding_polls.REQUEST_PURPOSE, request.key):
+        raise _make_status_error(ctx, request, Text("Wait for the result, or cancel the call."))
 
 
-def may_decline(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_can_decline(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller may decline the request. A subgroup's request has to be answered."""
-    may_hand_over(ctx, request)
-    if request.is_advice:
+    require_can_refer(ctx, request)
+    if request.is_from_subgroup:
         text = Text("This comes from a part of your group. Answer it, even if the answer is no.")
-        raise CommandError(text, buttons=(views.answer(request),))
+        raise CommandError(text, buttons=(views.make_respond_button(request),))
 
 
-def may_move(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_can_reschedule(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller may change the due date, for the sender or the assigned group."""
-    if request.asker_id == ctx.group.id and (request.owes_answer or request.state == RequestStatus.OFFERED):
-        _must_speak_for_group(ctx, request)
-        must_have_room(ctx, request)
+    if request.sender_id == ctx.group.id and (
+        request.needs_response or request.state == LiaisonStatus.OFFERED
+    ):
+        _require_representative(ctx, request)
+        require_below_event_limit(ctx, request)
     else:
-        may_work(ctx, request)
+        require_assigned(ctx, request)
 
 
-def may_take(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_can_claim(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the request is an open offer that the caller's group can claim."""
-    if request.left_at or request.state != RequestStatus.OFFERED:
-        raise _refusal(ctx, request, Text("Nobody is looked for now."))
-    must_have_mandate(ctx, ctx.group.id)
-    must_have_room(ctx, request)
+    if request.last_visible_event or request.state != LiaisonStatus.OFFERED:
+        raise _make_status_error(ctx, request, Text("Nobody is looked for now."))
+    require_active_mandate(ctx, ctx.group.id)
+    require_below_event_limit(ctx, request)
 
 
-def may_withdraw(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_can_withdraw(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller's group sent the request, and that it is not finished."""
-    if request.asker_id != ctx.group.id:
-        raise _refusal(ctx, request, Text("Only the group that asks can do this."))
-    if request.is_over:
-        raise _refusal(ctx, request, Text("This request is over."))
+    if request.sender_id != ctx.group.id:
+        raise _make_status_error(ctx, request, Text("Only the group that asks can do this."))
+    if request.is_finished:
+        raise _make_status_error(ctx, request, Text("This request is over."))
 
 
-def may_accept(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_can_accept(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that the caller's group sent the request, and that there is a response to accept."""
-    may_withdraw(ctx, request)
-    if request.state not in (RequestStatus.ANSWERED, RequestStatus.DISPUTED):
-        raise _refusal(ctx, request, Text("There is no answer yet."))
+    require_can_withdraw(ctx, request)
+    if request.state not in (LiaisonStatus.ANSWERED, LiaisonStatus.DISPUTED):
+        raise _make_status_error(ctx, request, Text("There is no answer yet."))
 
 
-def may_dispute(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
+def require_can_dispute(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
     """Check that there is a new response to dispute, from a group that is not closed."""
-    may_accept(ctx, request)
-    must_have_room(ctx, request)
-    if read(ctx, request).is_stuck:
-        raise CommandError(Text("That group is closed."), buttons=(views.details(request),))
-    if request.state == RequestStatus.DISPUTED:
-        raise _refusal(ctx, request, Text("There is no new answer yet."))
+    require_can_accept(ctx, request)
+    require_below_event_limit(ctx, request)
+    if make_caller_view(ctx, request).is_assignee_closed:
+        raise CommandError(Text("That group is closed."), buttons=(views.make_details_button(request),))
+    if request.state == LiaisonStatus.DISPUTED:
+        raise _make_status_error(ctx, request, Text("There is no new answer yet."))
 
 
 # Between two groups
 
 
-def must_have_mandate(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
+def require_active_mandate(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
     """Check that the group is not a subgroup whose mandate has ended."""
     link = subgroups.find_parent_link(ctx.tx, group_id)
-    if link is not None and link.until is not None and link.has_ended(ctx.now):
+    if link is not None and link.ends_at is not None and link.has_ended(ctx.now):
         text = Text(
             "The mandate of {group} ended {day}. Its larger group can extend it.",
-            group=link.part,
-            day=ShortDay(link.until, link.zone),
+            group=link.subgroup_name,
+            day=ShortDay(link.ends_at, link.timezone),
         )
         raise CommandError(text)
 
 
-def is_stranger(ctx: CommandContext[UnitOfWork], other: OtherGroup) -> bool:
+def is_unsolicited_sender(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -> bool:
     """Return whether a request from the caller's group to the other would be unsolicited.
 
     That is so for an unrelated group that did not take up the last request or, if there was none, has never
@@ -143,39 +151,43 @@ def is_stranger(ctx: CommandContext[UnitOfWork], other: OtherGroup) -> bool:
     """
     if other.is_close:
         return False
-    recent = liaisons.given(ctx.tx, ctx.group.id, other.group.id, MOST_A_DAY)
+    recent = liaisons.list_between_groups(ctx.tx, ctx.group.id, other.group.id, MAX_DAILY_REQUESTS)
     if not recent:
-        return not liaisons.given(ctx.tx, other.group.id, ctx.group.id, 1)
+        return not liaisons.list_between_groups(ctx.tx, other.group.id, ctx.group.id, 1)
     return (
-        recent[0].is_unknown
-        or recent[0].state == RequestStatus.DECLINED
+        recent[0].is_unsolicited
+        or recent[0].state == LiaisonStatus.DECLINED
         or any(
-            request.state == RequestStatus.DECLINED and request.changed_at > ctx.now - WEEK
+            request.state == LiaisonStatus.DECLINED and request.changed_at > ctx.now - WEEK
             for request in recent
         )
-        or [request.state for request in recent[:MOST_WITHDRAWN]]
-        == [RequestStatus.WITHDRAWN] * MOST_WITHDRAWN
+        or [request.state for request in recent[:MAX_CONSECUTIVE_WITHDRAWALS]]
+        == [LiaisonStatus.WITHDRAWN] * MAX_CONSECUTIVE_WITHDRAWALS
     )
 
 
-def must_be_heard(ctx: CommandContext[UnitOfWork], other: OtherGroup) -> None:
+def require_can_send(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -> None:
     """Check that the other group can receive one more request from the caller's group."""
     tx, sender_id, group = ctx.tx, ctx.group.id, other.group
-    must_have_mandate(ctx, group.id)
+    require_active_mandate(ctx, group.id)
     buttons = (make_button(Text("Show requests"), "request list", sender_id),)
-    if liaisons.untouched(tx, sender_id, group.id) >= MOST_WAITING:
+    if liaisons.count_unclaimed(tx, sender_id, group.id) >= MAX_PENDING_REQUESTS:
         text = Text(
             "{most} of your requests wait at {group}. Withdraw one, or wait until one is taken up.",
-            most=MOST_WAITING,
+            most=MAX_PENDING_REQUESTS,
             group=group.name,
         )
         raise CommandError(text, buttons=buttons)
-    recent = liaisons.given(tx, sender_id, group.id, MOST_A_DAY)
-    if ctx.registry.has_budgets and len(recent) == MOST_A_DAY and recent[-1].since >= get_quota_start(ctx):
+    recent = liaisons.list_between_groups(tx, sender_id, group.id, MAX_DAILY_REQUESTS)
+    if (
+        ctx.registry.has_quotas
+        and len(recent) == MAX_DAILY_REQUESTS
+        and recent[-1].received_at >= get_quota_start(ctx)
+    ):
         raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
-    if not is_stranger(ctx, other):
+    if not is_unsolicited_sender(ctx, other):
         return
-    if recent and recent[0].is_open and recent[0].state == RequestStatus.WAITING:
+    if recent and recent[0].is_open and recent[0].state == LiaisonStatus.WAITING:
         text = Text("{group} has not taken up your last request. Wait for that.", group=group.name)
         raise CommandError(text, buttons=buttons)
     ended = [request.changed_at for request in recent if not request.is_open]
@@ -183,7 +195,7 @@ def must_be_heard(ctx: CommandContext[UnitOfWork], other: OtherGroup) -> None:
         raise CommandError(
             Text("You can ask {group} again from {day}.", group=group.name, day=ShortDay(allowed_at))
         )
-    if liaisons.from_strangers(tx, group.id, ctx.now - WEEK) >= MOST_WAITING:
+    if liaisons.count_unsolicited(tx, group.id, ctx.now - WEEK) >= MAX_PENDING_REQUESTS:
         text = Text(
             "Many new groups have asked {group} this week. Try again next week, or join it first.",
             group=group.name,
@@ -191,7 +203,7 @@ def must_be_heard(ctx: CommandContext[UnitOfWork], other: OtherGroup) -> None:
         raise CommandError(text)
 
 
-def may_offer(ctx: CommandContext[UnitOfWork]) -> None:
+def require_can_offer(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the group has not reached its limits on open offers.
 
     Each offer posts a card in every channel of the related groups.
@@ -201,16 +213,18 @@ def may_offer(ctx: CommandContext[UnitOfWork]) -> None:
         request
         for is_open in (True, False)
         for request in liaisons.list_requests(
-            tx, sender_id, is_open, _OFFERS_LOOKED_AT if is_open else MOST_A_DAY
+            tx, sender_id, is_open, _MAX_OFFERS_SCANNED if is_open else MAX_DAILY_REQUESTS
         )
-        if request.is_offer and request.asker_id == sender_id
+        if request.is_offer and request.sender_id == sender_id
     ]
-    if sum(request.state == RequestStatus.OFFERED for request in offers) >= MOST_WAITING:
-        text = Text("{most} of your requests wait for anybody. Withdraw one first.", most=MOST_WAITING)
+    if sum(request.state == LiaisonStatus.OFFERED for request in offers) >= MAX_PENDING_REQUESTS:
+        text = Text(
+            "{most} of your requests wait for anybody. Withdraw one first.", most=MAX_PENDING_REQUESTS
+        )
         raise CommandError(text, buttons=(make_button(Text("Show requests"), "request list", sender_id),))
     if (
-        ctx.registry.has_budgets
-        and sum(request.asked_at >= get_quota_start(ctx) for request in offers) >= MOST_WAITING
+        ctx.registry.has_quotas
+        and sum(request.sent_at >= get_quota_start(ctx) for request in offers) >= MAX_PENDING_REQUESTS
     ):
         raise CommandError(Text("Your group has sent many requests today. You can send more tomorrow."))
 
@@ -222,9 +236,9 @@ def list_allowed_buttons(ctx: CommandContext[UnitOfWork], request: LiaisonReques
     handlers = ctx.registry.commands
     allowed = [
         button
-        for button in views.all_buttons(request)
-        if can_use(ctx, get_signature(handlers[button.path].command))
-        and handlers[button.path].takes(ctx, "request", request)
+        for button in views.make_action_buttons(request)
+        if can_use_command(ctx, get_signature(handlers[button.path].command))
+        and handlers[button.path].is_applicable(ctx, "request", request)
     ]
-    offers_mediation = allowed and request.state == RequestStatus.DISPUTED
-    return [*allowed, views.mediator(request)] if offers_mediation else allowed
+    offers_mediation = allowed and request.state == LiaisonStatus.DISPUTED
+    return [*allowed, views.make_mediation_button(request)] if offers_mediation else allowed

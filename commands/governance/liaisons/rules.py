@@ -7,32 +7,32 @@ from enum import StrEnum
 from typing import Final
 
 WEEK: Final = timedelta(days=7)
-USUAL: Final = 4 * WEEK
+DEFAULT_RESPONSE_PERIOD: Final = 4 * WEEK
 """The time allowed for a response if no due date is given."""
-NEAR: Final = timedelta(days=4)
+INBOX_WINDOW: Final = timedelta(days=4)
 """Requests that are due or have changed within this time appear in the inbox. It spans a weekend."""
-MOST_WAITING: Final = 5
+MAX_PENDING_REQUESTS: Final = 5
 """Unclaimed requests from one group to another. It also limits open offers, and unsolicited requests a week."""
-MOST_A_DAY: Final = 20
+MAX_DAILY_REQUESTS: Final = 20
 """Requests from one group to another in a day, including withdrawn ones."""
-MOST_WITHDRAWN: Final = 3
+MAX_CONSECUTIVE_WITHDRAWALS: Final = 3
 """After this many withdrawals in a row, requests to an unrelated group count as unsolicited again."""
-MOST_STEPS: Final = 100
+MAX_EVENTS: Final = 100
 """After this many events, a request can only get a final response or be closed."""
 
 
-class Kind(StrEnum):
+class LiaisonEventKind(StrEnum):
     """The kind of an event in a request's history. Each is also an audit kind, such as `request.asked`."""
 
-    ASKED = "asked"
+    SENT = "asked"
     OFFERED = "offered"
-    TAKEN = "taken"
-    MOVED = "moved"
+    CLAIMED = "taken"
+    RESCHEDULED = "moved"
     CONSULTED = "consulted"
-    CALLED_OFF = "called-off"
-    PASSED = "passed"
-    REPORTED = "reported"
-    ANSWERED = "answered"
+    CONSULTATION_CANCELED = "called-off"
+    REFERRED = "passed"
+    INTERIM_RESPONSE = "reported"
+    RESPONDED = "answered"
     DISPUTED = "disputed"
     ACCEPTED = "accepted"
     DECLINED = "declined"
@@ -40,8 +40,8 @@ class Kind(StrEnum):
     LAPSED = "lapsed"
 
 
-def next_reminder(due: datetime, after: datetime) -> datetime:
+def get_next_reminder_time(due_at: datetime, after: datetime) -> datetime:
     """Return the first reminder time after `after`: four days before the due date, on it, then weekly."""
-    if after < due - NEAR:
-        return due - NEAR
-    return due if after < due else due + ((after - due) // WEEK + 1) * WEEK
+    if after < due_at - INBOX_WINDOW:
+        return due_at - INBOX_WINDOW
+    return due_at if after < due_at else due_at + ((after - due_at) // WEEK + 1) * WEEK

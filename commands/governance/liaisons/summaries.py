@@ -8,30 +8,39 @@ from bot.blocks import Block
 from bot.framework.context import CommandContext
 from bot.framework.summaries import SummaryContext, SummaryItem
 from commands.governance.liaisons import views
-from commands.governance.liaisons.lookup import MOST_COUNTED, list_visible_requests, read, reading
+from commands.governance.liaisons.lookup import (
+    MAX_COUNTED,
+    list_visible_requests,
+    make_caller_view,
+    make_liaison_view,
+)
 from storage import liaisons
 from storage.session import UnitOfWork
 
-ON_CARD = 50
+MAX_ON_PINNED_CARD = 50
 """Open requests that are considered for the pinned card."""
 
 
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Render the first open requests for the group's page, if the group has any requests."""
-    open_requests = list_visible_requests(ctx, is_open=True, most=MOST_COUNTED)
-    if not open_requests and not list_visible_requests(ctx, is_open=False, most=1):
+    open_requests = list_visible_requests(ctx, is_open=True, limit=MAX_COUNTED)
+    if not open_requests and not list_visible_requests(ctx, is_open=False, limit=1):
         return ()
-    return views.on_group_page(
-        [read(ctx, request) for request in open_requests[: views.FIRST]], open_requests, ctx.now
+    return views.render_request_preview(
+        [make_caller_view(ctx, request) for request in open_requests[: views.PREVIEW_COUNT]],
+        open_requests,
+        ctx.now,
     )
 
 
-def work(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def summarize_pending_requests(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a pinned-card line for each request that needs a response.
 
     Unsolicited requests are left out, and an open offer has a card of its own.
     """
-    for request in liaisons.list_requests(context.tx, context.group.id, True, ON_CARD):
-        if request.owes_answer and not request.is_unknown:
-            text = views.on_card(reading(context.tx, request, context.now))
-            yield SummaryItem(request.due_at, text, urgent=request.is_late(context.now), about=request.short)
+    for request in liaisons.list_requests(context.tx, context.group.id, True, MAX_ON_PINNED_CARD):
+        if request.needs_response and not request.is_unsolicited:
+            text = views.format_pinned_line(make_liaison_view(context.tx, request, context.now))
+            yield SummaryItem(
+                request.due_at, text, is_urgent=request.is_overdue(context.now), agenda_ids=request.short_id
+            )

@@ -23,65 +23,82 @@ from commands.governance.meetings.handlers import (
 from storage.meetings import meetings
 from storage.session import UnitOfWork
 
-_CHANGE = {"meeting": permissions.may_change}
+_CHANGE_GUARDS = {"meeting": permissions.require_can_change}
 
 feature = Feature[UnitOfWork](
     name="meeting",
     description=Text("meetings: agenda, who comes, and minutes"),
     commands=(
         Handler(
-            commands.ScheduleMeeting, scheduling.plan, alone=show.next_one, customize_form=web_pages.form
+            commands.ScheduleMeeting,
+            scheduling.schedule_meeting,
+            overview=show.show_next_meeting,
+            customize_form=web_pages.customize_schedule_form,
         ),
-        Handler(commands.Show, show.show),
-        Handler(commands.Latest, show.latest),
-        Handler(commands.List, show.list_meetings),
+        Handler(commands.ShowMeeting, show.show_meeting),
+        Handler(commands.ShowLatestMinutes, show.show_latest_minutes),
+        Handler(commands.ListMeetings, show.list_meetings),
         Handler(
-            commands.Edit,
-            scheduling.edit,
-            {"meeting": permissions.may_edit},
-            customize_form=scheduling.window,
-            undo=scheduling.restore,
-        ),
-        Handler(
-            commands.Move,
-            scheduling.edit,
-            {"meeting": permissions.may_edit},
-            customize_form=scheduling.window,
+            commands.EditMeeting,
+            scheduling.edit_meeting,
+            {"meeting": permissions.require_can_edit},
+            customize_form=scheduling.fill_edit_form,
+            undo=scheduling.undo_meeting_change,
         ),
         Handler(
-            commands.Cancel,
-            scheduling.cancel,
-            _CHANGE,
-            customize_form=scheduling.cancel_window,
-            undo=scheduling.restore,
+            commands.MoveMeeting,
+            scheduling.edit_meeting,
+            {"meeting": permissions.require_can_edit},
+            customize_form=scheduling.fill_edit_form,
+        ),
+        Handler(
+            commands.CancelMeeting,
+            scheduling.cancel_meeting,
+            _CHANGE_GUARDS,
+            customize_form=scheduling.customize_cancel_form,
+            undo=scheduling.undo_meeting_change,
         ),
         Handler(
             commands.AddAgendaItem,
-            agenda.add_topic,
-            {"meeting": permissions.may_add},
+            agenda.add_agenda_item,
+            {"meeting": permissions.require_can_add_item},
         ),
         Handler(
             commands.RemoveAgendaItem,
-            agenda_edits.remove,
-            {"meeting": permissions.may_remove},
-            undo=agenda_edits.put_back,
+            agenda_edits.remove_agenda_item,
+            {"meeting": permissions.require_agenda_editable},
+            undo=agenda_edits.undo_remove_item,
         ),
-        Handler(commands.EditAgendaItem, agenda_edits.edit, {"meeting": permissions.may_remove}),
-        Handler(commands.Agenda, agenda_edits.show_agenda),
-        Handler(commands.Rsvp, attendance.come, {"meeting": permissions.may_come}),
-        Handler(commands.Speak, speaker_queue.speak, {"meeting": permissions.must_run}),
-        Handler(commands.PointOfOrder, speaker_queue.point_of_order, {"meeting": permissions.must_run}),
-        Handler(commands.Next, speaker_queue.next_speaker, {"meeting": permissions.must_run}),
-        Handler(commands.TakeUpItem, proceedings.take, {"meeting": permissions.must_run}),
-        Handler(commands.Decide, chair.decide, {"meeting": permissions.must_run}),
-        Handler(commands.Note, notes.note, {"meeting": permissions.may_note}),
         Handler(
-            commands.Strike,
-            notes.strike,
-            {"meeting": permissions.may_note},
-            customize_form=notes.strike_window,
+            commands.EditAgendaItem,
+            agenda_edits.edit_agenda_item,
+            {"meeting": permissions.require_agenda_editable},
         ),
-        Handler(commands.Keep, chair.keep, _CHANGE),
+        Handler(commands.ShowAgenda, agenda_edits.show_agenda),
+        Handler(commands.SendRsvp, attendance.send_rsvp, {"meeting": permissions.require_can_rsvp}),
+        Handler(
+            commands.RequestToSpeak,
+            speaker_queue.request_to_speak,
+            {"meeting": permissions.require_in_session},
+        ),
+        Handler(
+            commands.RaisePointOfOrder,
+            speaker_queue.raise_point_of_order,
+            {"meeting": permissions.require_in_session},
+        ),
+        Handler(commands.GiveFloor, speaker_queue.give_floor, {"meeting": permissions.require_in_session}),
+        Handler(commands.TakeUpItem, proceedings.take_up_item, {"meeting": permissions.require_in_session}),
+        Handler(
+            commands.ProposeDecision, chair.propose_decision, {"meeting": permissions.require_in_session}
+        ),
+        Handler(commands.AddMinuteNote, notes.add_note, {"meeting": permissions.require_can_add_note}),
+        Handler(
+            commands.StrikeMinuteNote,
+            notes.strike_note,
+            {"meeting": permissions.require_can_add_note},
+            customize_form=notes.customize_strike_form,
+        ),
+        Handler(commands.ConfirmMeeting, chair.confirm_meeting, _CHANGE_GUARDS),
     ),
     jobs=(
         Job(commands.ADVANCE_JOB, "meeting", jobs.advance_meeting),
@@ -90,33 +107,36 @@ feature = Feature[UnitOfWork](
     entities=(
         Lookup(
             "meeting",
-            lookup.find,
-            lookup.suggest,
-            letter="M",
-            which=Text("Which meeting do you mean?"),
-            began=lambda meeting: meeting.planned_at,
+            lookup.get_meeting,
+            lookup.suggest_meetings,
+            id_prefix="M",
+            choice_prompt=Text("Which meeting do you mean?"),
+            get_start_time=lambda meeting: meeting.planned_at,
         ),
     ),
     messages=(
-        MessageType(meetings.CARD, notifications.card),
-        MessageType(meetings.EVENT, notifications.event),
-        MessageType(notifications.WHICH_HOUR, notifications.ask_for_hour),
+        MessageType(meetings.MEETING_CARD_KIND, notifications.render_meeting_card),
+        MessageType(meetings.MEETING_EVENT_KIND, notifications.render_scheduled_event),
+        MessageType(notifications.TIME_PROMPT_KIND, notifications.render_time_prompt),
     ),
-    listeners={ChannelAdded: scheduling.channel_added, PollEnded: scheduling.poll_ended},
+    listeners={ChannelAdded: scheduling.post_cards_to_new_channel, PollEnded: scheduling.schedule_from_poll},
     hooks=(
         hooks.inbox(
             notifications.list_reminder_items,
             notifications.list_chair_items,
-            precheck=(meetings.IS_COMING, meetings.RUNS),
+            precheck=(meetings.UPCOMING_INBOX_QUERY, meetings.RUNNING_INBOX_QUERY),
         ),
         hooks.summary_items(
-            {SummarySection.STANDING: summaries.standing, SummarySection.SERVING: summaries.next_date}
+            {
+                SummarySection.STATUS: summaries.summarize_for_digest,
+                SummarySection.CURRENT_TURNS: summaries.summarize_for_pinned_card,
+            }
         ),
-        hooks.calendar_events(summaries.dates),
-        hooks.email_updates(notifications.minutes),
-        hooks.group_page(summaries.on_group_page),
-        hooks.stakeholder_shares(summaries.shares),
-        hooks.permission_grant(permissions.lets_backup_lead),
+        hooks.calendar_events(summaries.list_calendar_events),
+        hooks.email_updates(notifications.list_minutes_updates),
+        hooks.group_page(summaries.render_group_section),
+        hooks.stakeholder_shares(summaries.list_speaking_shares),
+        hooks.permission_grant(permissions.can_backup_chair),
     ),
     audit={
         "meeting.planned": PublicAuditText(Text("Meeting planned")),

@@ -32,7 +32,7 @@ from bot.framework.params import (
     TextParam,
 )
 from bot.i18n import Text
-from bot.parse.schedule import Schedule
+from bot.parse.schedule import ParsedSchedule
 from storage.meetings.meetings import Meeting
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
@@ -40,60 +40,64 @@ ADVANCE_JOB: Final = "meeting proceed"
 REMIND_JOB: Final = "meeting remind"
 
 
-SHORTEST = 5
-USUAL = 60
-LONGEST = 24 * 60
-NAME = 80
-TOPIC = 200
-NOTES = 16_000
-END: Final = "end"
+MIN_DURATION_MINUTES = 5
+DEFAULT_DURATION_MINUTES = 60
+MAX_DURATION_MINUTES = 24 * 60
+MAX_GUEST_NAME_LENGTH = 80
+MAX_ITEM_LENGTH = 200
+MAX_NOTE_LENGTH = 16_000
+ADJOURN_KEYWORD: Final = "end"
 """The word that, in place of an agenda item, adjourns the meeting."""
 
 
-class Answer(StrEnum):
+class RsvpResponse(StrEnum):
     """What a participant says about attending a meeting."""
 
-    CAN = "can"
-    CANNOT = "cannot"
-    HERE = "here"
+    ATTENDING = "can"
+    APOLOGIES = "cannot"
+    PRESENT = "here"
 
 
-class Part(StrEnum):
+class MinutesFormat(StrEnum):
     """The form in which the minutes are shown: formatted, or as text for copying."""
 
     MINUTES = "minutes"
     TEXT = "text"
 
 
-_which = EntityParam("meeting", description=Text("which meeting, such as M-1"), label=Text("Meeting"))
-_about = TextParam(description=Text("what it is about"), label=Text("What about?"), max_length=100)
-_link = TextParam(
+_MEETING_PARAM = EntityParam("meeting", description=Text("which meeting, such as M-1"), label=Text("Meeting"))
+_TITLE_PARAM = TextParam(description=Text("what it is about"), label=Text("What about?"), max_length=100)
+_LINK_PARAM = TextParam(
     description=Text("the link to the call, or the room"),
     label=Text("Link to the call, or the room"),
     syntax=Syntax.LINK,
 )
-_why = TextParam(description=Text("why"), label=Text("Why?"))
-_topic = TextParam(bare=True, description=Text("its number or name"), label=Text("Topic"), max_length=TOPIC)
-_minutes = DurationParam(
+_REASON_PARAM = TextParam(description=Text("why"), label=Text("Why?"))
+_ITEM_PARAM = TextParam(
+    bare=True, description=Text("its number or name"), label=Text("Topic"), max_length=MAX_ITEM_LENGTH
+)
+_ITEM_DURATION_PARAM = DurationParam(
     description=Text("how many minutes it may take"), label=Text("Minutes", context="time"), max_value=600
 )
-_lasts = DurationParam(
+_DURATION_PARAM = DurationParam(
     description=Text("how long it lasts, usually 60 minutes"),
     label=Text("How long?"),
-    min_value=SHORTEST,
-    max_value=LONGEST,
+    min_value=MIN_DURATION_MINUTES,
+    max_value=MAX_DURATION_MINUTES,
 )
-_when = DateTimeParam(
+_START_PARAM = DateTimeParam(
     description=Text("such as thursday 14:00, or every thursday 14:00"),
     label=Text("When?"),
     hint=Text("Such as thursday 14:00, or every thursday 14:00."),
-    purpose=DayBoundary.START,
-    lasts=_lasts,
+    boundary=DayBoundary.START,
+    duration=_DURATION_PARAM,
 )
-_times = replace(
-    _when, hint=Text("Such as thursday 14:00. Several times, one per line: members choose."), multiple=True
+_START_OPTIONS_PARAM = replace(
+    _START_PARAM,
+    hint=Text("Such as thursday 14:00. Several times, one per line: members choose."),
+    multiple=True,
 )
-NEW_TIME = replace(_when, moves="starts_at")
+NEW_START_PARAM = replace(_START_PARAM, reschedules="starts_at")
 
 
 class ScheduleMeeting(Command):
@@ -109,21 +113,21 @@ class ScheduleMeeting(Command):
         NewMenuItem(Text("Meeting"), Text("At one time, or at the best of several."), order=3),
     )
 
-    when: Annotated[tuple[Schedule, ...], _times]
-    about_: Annotated[str, _about] = ""
-    link: Annotated[str, _link] = ""
-    lasts: Annotated[int, _lasts] = USUAL
+    when: Annotated[tuple[ParsedSchedule, ...], _START_OPTIONS_PARAM]
+    about_: Annotated[str, _TITLE_PARAM] = ""
+    link: Annotated[str, _LINK_PARAM] = ""
+    lasts: Annotated[int, _DURATION_PARAM] = DEFAULT_DURATION_MINUTES
 
 
-class OfMeeting(Command):
+class MeetingCommand(Command):
     """Base class of the commands about one meeting."""
 
     permission = Permission.OBSERVER
 
-    meeting: Annotated[Meeting, _which]
+    meeting: Annotated[Meeting, _MEETING_PARAM]
 
 
-class Show(OfMeeting):
+class ShowMeeting(MeetingCommand):
     path = "meeting show"
     aliases = ("start meeting", "begin meeting")  # Meetings begin automatically.
     description = Text("Show the agenda of a meeting, or its minutes")
@@ -133,11 +137,12 @@ class Show(OfMeeting):
     entry_points = (Page("M-"),)
 
     part: Annotated[
-        Part | None, ChoiceParam(description=Text("minutes, or text: the same to be copied"), choices=Part)
+        MinutesFormat | None,
+        ChoiceParam(description=Text("minutes, or text: the same to be copied"), choices=MinutesFormat),
     ] = None
 
 
-class Latest(Command):
+class ShowLatestMinutes(Command):
     path = "meeting latest"
     aliases = ("minutes",)
     description = Text("Show the latest minutes")
@@ -146,7 +151,7 @@ class Latest(Command):
     example = "/minutes"
 
 
-class List(Command):
+class ListMeetings(Command):
     path = "meeting list"
     aliases = ("meetings",)
     title = Text("Meetings")
@@ -159,21 +164,21 @@ class List(Command):
     page: Annotated[int, IntParam(description=Text("page of a long list"), min_value=1, max_value=1000)] = 1
 
 
-class Edit(OfMeeting):
+class EditMeeting(MeetingCommand):
     path = "meeting edit"
     title = Text("Edit meeting")
     description = Text("Change when a meeting is, or what it is about")
     example = Text("/meeting edit M-1 friday 15:00")
     form = FormSpec(Text("Save"), ("when", "about", "link", "lasts"))
 
-    when: Annotated[Schedule | None, NEW_TIME] = None
-    about_: Annotated[str, _about] = ""
-    link: Annotated[str, _link] = ""
-    lasts: Annotated[int, _lasts] = 0
-    reason: Annotated[str, _why] = ""
+    when: Annotated[ParsedSchedule | None, NEW_START_PARAM] = None
+    about_: Annotated[str, _TITLE_PARAM] = ""
+    link: Annotated[str, _LINK_PARAM] = ""
+    lasts: Annotated[int, _DURATION_PARAM] = 0
+    reason: Annotated[str, _REASON_PARAM] = ""
 
 
-class Move(Edit):
+class MoveMeeting(EditMeeting):
     """An edit in which "2 hours" means how much later the meeting starts, not how long it lasts."""
 
     path = "meeting move"
@@ -186,10 +191,10 @@ class Move(Edit):
     example = Text("/meeting move M-1 friday 15:00")
     form = FormSpec(Text("Save"), ("when", "reason"))
 
-    when: Annotated[Schedule, NEW_TIME] = field()
+    when: Annotated[ParsedSchedule, NEW_START_PARAM] = field()
 
 
-class Cancel(OfMeeting):
+class CancelMeeting(MeetingCommand):
     path = "meeting cancel"
     title = Text("Cancel meeting")
     description = Text("Cancel a meeting")
@@ -197,13 +202,13 @@ class Cancel(OfMeeting):
     form = FormSpec(Text("Cancel meeting"), ("reason", "series"))
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    reason: Annotated[str, _why] = ""
+    reason: Annotated[str, _REASON_PARAM] = ""
     series: Annotated[
         bool,
         BoolParam(
             description=Text("also all that would follow?"),
             label=Text("Options"),
-            tick=Text("Also all later ones"),
+            checkbox_label=Text("Also all later ones"),
         ),
     ] = False
     sure: Annotated[bool, BoolParam(description=Text("yes: do it without asking first"), needs_name=True)] = (
@@ -211,7 +216,7 @@ class Cancel(OfMeeting):
     )
 
 
-class AddAgendaItem(OfMeeting):
+class AddAgendaItem(MeetingCommand):
     path = "meeting topic"
     title = Text("Add topic")
     description = Text("Add a topic to the agenda")
@@ -219,30 +224,32 @@ class AddAgendaItem(OfMeeting):
     form = FormSpec(Text("Add topic"), ("text", "minutes"))
 
     text: Annotated[
-        str, TextParam(description=Text("what to talk about"), label=Text("Topic"), max_length=TOPIC)
+        str,
+        TextParam(description=Text("what to talk about"), label=Text("Topic"), max_length=MAX_ITEM_LENGTH),
     ]
-    minutes: Annotated[int, _minutes] = 0
+    minutes: Annotated[int, _ITEM_DURATION_PARAM] = 0
 
 
-class EditAgendaItem(OfMeeting):
+class EditAgendaItem(MeetingCommand):
     path = "meeting retopic"
     title = Text("Edit topic")
     description = Text("Change a topic, or its place on the agenda")
     example = "/meeting retopic M-1 2 place:1"
     form = FormSpec(Text("Save"), ("topic", "text", "minutes", "place"))
 
-    meeting: Annotated[Meeting, _which]
-    topic: Annotated[str, _topic]
+    meeting: Annotated[Meeting, _MEETING_PARAM]
+    topic: Annotated[str, _ITEM_PARAM]
     text: Annotated[
-        str, TextParam(description=Text("what to talk about"), label=Text("New name"), max_length=TOPIC)
+        str,
+        TextParam(description=Text("what to talk about"), label=Text("New name"), max_length=MAX_ITEM_LENGTH),
     ] = ""
-    minutes: Annotated[int, _minutes] = 0
+    minutes: Annotated[int, _ITEM_DURATION_PARAM] = 0
     place: Annotated[
         int, IntParam(description=Text("its new number"), label=Text("Place on the agenda"), max_value=100)
     ] = 0
 
 
-class RemoveAgendaItem(OfMeeting):
+class RemoveAgendaItem(MeetingCommand):
     path = "meeting untopic"
     title = Text("Remove topic")
     description = Text("Take a topic off the agenda")
@@ -250,11 +257,11 @@ class RemoveAgendaItem(OfMeeting):
     form = FormSpec(Text("Remove topic"), ("topic", "reason"))
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    topic: Annotated[str, _topic]
-    reason: Annotated[str, _why] = ""
+    topic: Annotated[str, _ITEM_PARAM]
+    reason: Annotated[str, _REASON_PARAM] = ""
 
 
-class Agenda(Command):
+class ShowAgenda(Command):
     path = "meeting agenda"
     aliases = ("agenda", "meeting topics")
     description = Text("Show the agenda of the next meeting")
@@ -262,30 +269,30 @@ class Agenda(Command):
     read_only = True
     example = "/agenda"
 
-    meeting: Annotated[Meeting | None, _which] = None
-    text: Annotated[str, TextParam(description=Text("what to talk about"), max_length=TOPIC)] = ""
+    meeting: Annotated[Meeting | None, _MEETING_PARAM] = None
+    text: Annotated[str, TextParam(description=Text("what to talk about"), max_length=MAX_ITEM_LENGTH)] = ""
 
 
-class Rsvp(OfMeeting):
+class SendRsvp(MeetingCommand):
     path = "meeting come"
     description = Text("Say whether you can come, or that you are there")
     example = "/meeting come M-1 can"
     form = FormSpec(fields=("who",))
 
     answer: Annotated[
-        Answer,
+        RsvpResponse,
         ChoiceParam(
             description=Text("can, cannot or here"),
             label=Text("Can you come?"),
-            choices=Answer,
+            choices=RsvpResponse,
             labels=(
-                (Answer.CAN, Text("I can come")),
-                (Answer.CANNOT, Text("I cannot")),
-                (Answer.HERE, Text("I am here")),
+                (RsvpResponse.ATTENDING, Text("I can come")),
+                (RsvpResponse.APOLOGIES, Text("I cannot")),
+                (RsvpResponse.PRESENT, Text("I am here")),
             ),
             aliases=(
                 (
-                    Answer.CAN,
+                    RsvpResponse.ATTENDING,
                     (
                         "yes, coming, i can, i am coming, i will come, i will be there, can come, i can make it,"
                         " yes i can, yes i will, yes i will come, yes i will be there, i will attend, i will join,"
@@ -293,24 +300,24 @@ class Rsvp(OfMeeting):
                     ),
                 ),
                 (
-                    Answer.CANNOT,
+                    RsvpResponse.APOLOGIES,
                     (
                         "no, not, not coming, cannot come, i cannot come, cannot make it, i cannot make it,"
                         " cannot attend, i cannot attend, i will not come, apologies, regrets, not here, not there,"
                         " i was not there, will not make it, cannot join, count me out, decline, excuse me, absent"
                     ),
                 ),
-                (Answer.HERE, "there, i was there, was there, present, present+"),
+                (RsvpResponse.PRESENT, "there, i was there, was there, present, present+"),
             ),
         ),
     ]
     who: Annotated[
         tuple[PersonRef, ...],
-        PersonParam(description=Text("who was there, if it is not you"), guests=True, multiple=True),
+        PersonParam(description=Text("who was there, if it is not you"), allow_guests=True, multiple=True),
     ] = ()
 
 
-class WhileRunning(Command):
+class InSessionCommand(Command):
     """Base class of the commands about the meeting in progress. It has to be named only if there are several."""
 
     permission = Permission.FACILITATOR
@@ -321,7 +328,7 @@ class WhileRunning(Command):
     ] = None
 
 
-class TakeUpItem(WhileRunning):
+class TakeUpItem(InSessionCommand):
     path = "meeting take"
     aliases = (
         "meeting end topic:end",
@@ -335,7 +342,10 @@ class TakeUpItem(WhileRunning):
     topic: Annotated[
         str,
         TextParam(
-            description=Text("its number or name, or end"), label=Text("Topic"), max_length=TOPIC, bare=True
+            description=Text("its number or name, or end"),
+            label=Text("Topic"),
+            max_length=MAX_ITEM_LENGTH,
+            bare=True,
         ),
     ] = ""
     after: Annotated[int, IntParam(description=Text("the topic that ran"), hidden=True)] = 0
@@ -344,7 +354,7 @@ class TakeUpItem(WhileRunning):
     )
 
 
-class Speak(WhileRunning):
+class RequestToSpeak(InSessionCommand):
     path = "meeting speak"
     aliases = ("raise hand", "q+", "+q")
     description = Text("Say that you want to speak, or that you do not any more")
@@ -353,11 +363,11 @@ class Speak(WhileRunning):
     form = FormSpec(fields=("who",))
 
     who: Annotated[
-        PersonRef | None, PersonParam(description=Text("who wants to, if it is not you"), guests=True)
+        PersonRef | None, PersonParam(description=Text("who wants to, if it is not you"), allow_guests=True)
     ] = None
 
 
-class PointOfOrder(WhileRunning):
+class RaisePointOfOrder(InSessionCommand):
     path = "meeting order"
     aliases = ("meeting point of order", "point of order")
     description = Text("Raise a point of order: it goes first")
@@ -366,11 +376,14 @@ class PointOfOrder(WhileRunning):
     form = FormSpec(fields=("text",))
 
     text: Annotated[
-        str, TextParam(description=Text("what it is about"), label=Text("What about?"), max_length=TOPIC)
+        str,
+        TextParam(
+            description=Text("what it is about"), label=Text("What about?"), max_length=MAX_ITEM_LENGTH
+        ),
     ] = ""
 
 
-class Next(WhileRunning):
+class GiveFloor(InSessionCommand):
     path = "meeting next"
     aliases = ("next speaker",)
     title = Text("Next speaker")
@@ -379,12 +392,13 @@ class Next(WhileRunning):
     form = FormSpec(Text("Next speaker"), ("who",))
 
     who: Annotated[
-        PersonRef | None, PersonParam(description=Text("who speaks, if it is not the next one"), guests=True)
+        PersonRef | None,
+        PersonParam(description=Text("who speaks, if it is not the next one"), allow_guests=True),
     ] = None
     after: Annotated[int, IntParam(description=Text("how many had spoken"), hidden=True)] = -1
 
 
-class Decide(WhileRunning):
+class ProposeDecision(InSessionCommand):
     path = "meeting decide"
     title = Text("Decide")
     description = Text("Ask all members about what you agreed on")
@@ -404,7 +418,7 @@ class Decide(WhileRunning):
     )
 
 
-class Note(OfMeeting):
+class AddMinuteNote(MeetingCommand):
     path = "meeting note"
     title = Text("Add note")
     description = Text("Write something into the minutes")
@@ -413,13 +427,15 @@ class Note(OfMeeting):
 
     text: Annotated[
         str,
-        LongTextParam(description=Text("what was said"), label=Text("What was said?"), max_length=NOTES),
+        LongTextParam(
+            description=Text("what was said"), label=Text("What was said?"), max_length=MAX_NOTE_LENGTH
+        ),
     ]
     topic: Annotated[int, IntParam(description=Text("the number of its topic"), max_value=1000)] = 0
     replaces: Annotated[int, IntParam(description=Text("the number of the note"), hidden=True)] = 0
 
 
-class Strike(OfMeeting):
+class StrikeMinuteNote(MeetingCommand):
     path = "meeting strike"
     aliases = ("minutes strike", "strike note")
     title = Text("Strike note")
@@ -427,7 +443,7 @@ class Strike(OfMeeting):
     example = Text('/meeting strike M-1 2 "This was not said"')
     form = FormSpec(Text("Strike note"), ("note", "reason"))
 
-    meeting: Annotated[Meeting, _which]
+    meeting: Annotated[Meeting, _MEETING_PARAM]
     note: Annotated[
         int, IntParam(description=Text("the number of the note"), label=Text("Which note?"), min_value=1)
     ]
@@ -440,7 +456,7 @@ class Strike(OfMeeting):
     back: Annotated[bool, BoolParam(description=Text("put it back?"), hidden=True)] = False
 
 
-class Keep(OfMeeting):
+class ConfirmMeeting(MeetingCommand):
     path = "meeting keep"
     description = Text("Say that a meeting without topics takes place")
     example = "/meeting keep M-1"

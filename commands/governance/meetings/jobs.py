@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.models.members import GroupStatus
-from commands.governance.meetings.handlers.proceedings import approve_minutes, begin_meeting, end_meeting
-from commands.governance.meetings.handlers.scheduling import post_when_near
-from commands.governance.meetings.notifications import tell_channel
-from commands.governance.meetings.rules.timing import SOON, next_step
+from commands.governance.meetings.handlers.proceedings import adjourn_meeting, approve_minutes, begin_meeting
+from commands.governance.meetings.handlers.scheduling import announce_when_due
+from commands.governance.meetings.notifications import repost_meeting_card
+from commands.governance.meetings.rules.timing import FINAL_REMINDER_LEAD, find_next_transition
 from storage.account import delivery_log
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import people
@@ -22,16 +22,16 @@ def advance_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> None:
     tx = ctx.tx
     people.lock_group(tx, meeting.group_id)
     tx.refresh(meeting)  # The meeting may have changed while this job waited for the lock.
-    group, due = people.get_group(tx, meeting.group_id), next_step(meeting)
-    if due is None or due > ctx.now or group.stage is GroupStatus.CLOSED:
+    group, due = people.get_group(tx, meeting.group_id), find_next_transition(meeting)
+    if due is None or due > ctx.now or group.status is GroupStatus.CLOSED:
         return
     match meeting.state:
         case MeetingStatus.PLANNED if not meeting.is_posted:
-            post_when_near(ctx, meeting)
+            announce_when_due(ctx, meeting)
         case MeetingStatus.PLANNED:
             begin_meeting(ctx, group, meeting)
         case MeetingStatus.RUNNING:
-            end_meeting(ctx, meeting)
+            adjourn_meeting(ctx, meeting)
         case _:
             approve_minutes(ctx, group, meeting)
 
@@ -43,10 +43,10 @@ def send_meeting_reminders(ctx: CommandContext[UnitOfWork], meeting: Meeting) ->
     if (
         meeting.state != MeetingStatus.PLANNED
         or meeting.starts_at <= ctx.now
-        or group.stage is GroupStatus.CLOSED
+        or group.status is GroupStatus.CLOSED
     ):
         return
-    if meeting.starts_at - ctx.now <= SOON:
-        tell_channel(ctx, meeting)
+    if meeting.starts_at - ctx.now <= FINAL_REMINDER_LEAD:
+        repost_meeting_card(ctx, meeting)
     else:
         delivery_log.wake_members(tx, meeting.group_id, ctx.now)

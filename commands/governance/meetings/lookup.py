@@ -18,19 +18,19 @@ from storage.rotation import turns
 from storage.rotation.turns import Turn
 from storage.session import UnitOfWork
 
-SUGGESTED = 25
+MAX_SUGGESTIONS = 25
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Meeting:
+def get_meeting(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Meeting:
     """Return the meeting that a short id or key refers to. A job can get the meetings of any group.
 
     Raises:
         CommandError: The caller's group has no such meeting.
     """
     if is_key:
-        meeting = meetings.find_anywhere(ctx.tx, typed)
+        meeting = meetings.find_by_key(ctx.tx, text)
     else:
-        meeting = meetings.by_number(ctx.tx, ctx.group.id, parse_id_number(typed, "m"))
+        meeting = meetings.find_by_number(ctx.tx, ctx.group.id, parse_id_number(text, "m"))
     if meeting is None or (ctx.group_or_none is not None and meeting.group_id != ctx.group.id):
         raise not_found(
             Text("I cannot find this meeting here. To see all: {list}", list=Code("/meeting list"))
@@ -38,24 +38,31 @@ def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Meeting:
     return meeting
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_meetings(
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest the meetings that match the text, upcoming ones before past ones."""
     if ctx.group_or_none is None:
         return ()
-    upcoming = meetings.list_upcoming(ctx.tx, ctx.group.id, SUGGESTED)
-    candidates = (*upcoming, *meetings.list_past(ctx.tx, ctx.group.id, SUGGESTED))
-    matches = filter_matches(candidates, typed, suits, lambda meeting: f"{meeting.short} {meeting.about}")
-    return [Suggestion(meeting.short, cards.in_menu(meeting)) for meeting in matches[:SUGGESTED]]
+    upcoming = meetings.list_upcoming(ctx.tx, ctx.group.id, MAX_SUGGESTIONS)
+    candidates = (*upcoming, *meetings.list_past(ctx.tx, ctx.group.id, MAX_SUGGESTIONS))
+    matches = filter_matches(
+        candidates, text, is_suitable, lambda meeting: f"{meeting.short_id} {meeting.title}"
+    )
+    return [
+        Suggestion(meeting.short_id, cards.format_menu_label(meeting))
+        for meeting in matches[:MAX_SUGGESTIONS]
+    ]
 
 
-def turn_of(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
+def find_facilitator_turn(tx: UnitOfWork, meeting: Meeting) -> Turn | None:
     """Return the assigned facilitator's turn in which the meeting starts, or None."""
-    later = turns.ending_after(tx, meeting.group_id, meeting.starts_at)
+    later = turns.list_ending_after(tx, meeting.group_id, meeting.starts_at)
     current = (turn for turn in later if turn.starts_at <= meeting.starts_at and turn.role == "facilitator")
     return next((turn for turn in current if turn.holders), None)
 
 
-def facilitators(tx: UnitOfWork, meeting: Meeting) -> list[str]:
+def list_facilitator_names(tx: UnitOfWork, meeting: Meeting) -> list[str]:
     """List the names of those whose turn it is to facilitate the meeting."""
-    turn = turn_of(tx, meeting)
+    turn = find_facilitator_turn(tx, meeting)
     return [assignee.name for assignee in turn.holders] if turn else []

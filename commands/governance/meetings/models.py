@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-NOTED = "meeting.noted"
-STRUCK = "meeting.struck"
-RESTORED = "meeting.restored"
-MOVED = "meeting.moved"
-SPOKE = "meeting.spoke"
-OVER = "meeting.ended"
+NOTE_ADDED_KIND = "meeting.noted"
+NOTE_STRUCK_KIND = "meeting.struck"
+NOTE_RESTORED_KIND = "meeting.restored"
+ITEM_TAKEN_UP_KIND = "meeting.moved"
+FLOOR_GIVEN_KIND = "meeting.spoke"
+ADJOURNED_KIND = "meeting.ended"

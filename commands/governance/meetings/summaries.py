@@ -6,83 +6,92 @@ from collections.abc import Iterable
 from datetime import datetime, timedelta
 
 from bot.blocks import Block, FieldList, Heading
-from bot.framework.buttons import page_link
+from bot.framework.buttons import make_page_link
 from bot.framework.context import CommandContext
 from bot.framework.summaries import StakeholderShare, SummaryContext, SummaryItem
 from bot.i18n import ShortDateTime, Text
 from bot.models.calendar_event import CalendarEvent
 from commands.governance.meetings.handlers import agenda
-from commands.governance.meetings.handlers.web_pages import entry
+from commands.governance.meetings.handlers.web_pages import render_page_item
 from commands.governance.meetings.views import cards
 from storage.meetings import meetings, speakers
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.members import people
 from storage.session import UnitOfWork
 
-AHEAD = 3
+MAX_UPCOMING_ON_PAGE = 3
 """Upcoming meetings that are shown on the group's page."""
 
 
-def entry_of(meeting: Meeting, group: str) -> CalendarEvent:
+def make_calendar_event(meeting: Meeting, group_name: str) -> CalendarEvent:
     """Make the calendar event of a meeting."""
     return CalendarEvent(
         uid=meeting.key,
         sequence=meeting.sequence,
-        title=cards.title(meeting, group),
-        starts=meeting.starts_at,
-        ends=meeting.ends_at,
-        changed=meeting.changed_at,
-        began=meeting.planned_at,
-        cancelled=meeting.state == MeetingStatus.CANCELLED,
-        place=meeting.link,
-        busy=True,
+        title=cards.format_meeting_title(meeting, group_name),
+        starts_at=meeting.starts_at,
+        ends_at=meeting.ends_at,
+        updated_at=meeting.changed_at,
+        created_at=meeting.planned_at,
+        is_canceled=meeting.state == MeetingStatus.CANCELLED,
+        location=meeting.link,
+        is_busy=True,
     )
 
 
-def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
+def list_calendar_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
     """Yield the calendar events of a group's meetings that start after a given time."""
     name = people.get_group(tx, group_id).name
-    return (entry_of(meeting, name) for meeting in meetings.dated(tx, group_id, since))
+    return (
+        make_calendar_event(meeting, name) for meeting in meetings.list_starting_after(tx, group_id, since)
+    )
 
 
-def standing(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def summarize_for_digest(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a digest line for the next meeting, if it starts within a week of the digest's period."""
     for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
         if meeting.starts_at <= context.until + timedelta(days=7):
-            entries = agenda.list_agenda_items(
+            entries = agenda.list_agenda_entries(
                 context.registry, context.tx, context.group, meeting, context.now
             )
             yield SummaryItem(
                 meeting.starts_at,
-                cards.standing(meeting, len(entries)),
+                cards.format_digest_line(meeting, len(entries)),
                 label=Text("Meeting"),
-                short=meeting.short,
+                short_id=meeting.short_id,
             )
 
 
-def next_date(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def summarize_for_pinned_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a pinned-card line for the next meeting."""
     for meeting in meetings.list_upcoming(context.tx, context.group.id, 1):
-        yield SummaryItem(meeting.starts_at, cards.meets(meeting, context.group.name))
+        yield SummaryItem(meeting.starts_at, cards.format_title_and_time(meeting, context.group.name))
 
 
-def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
+def list_speaking_shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
     """Yield how often each stakeholder group spoke during the period."""
     yield StakeholderShare(
-        Text("Spoke"), speakers.counts(context.tx, context.group.id, context.since, context.until)
+        Text("Spoke"), speakers.count_speeches(context.tx, context.group.id, context.since, context.until)
     )
 
 
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def render_group_section(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Render the upcoming meetings and the latest minutes for the group's page."""
     tx, group = ctx.tx, ctx.group
     upcoming = [
-        meeting for meeting in meetings.list_upcoming(tx, group.id, AHEAD) if meeting.planned_at >= ctx.begins
+        meeting
+        for meeting in meetings.list_upcoming(tx, group.id, MAX_UPCOMING_ON_PAGE)
+        if meeting.planned_at >= ctx.visible_since
     ]
     for first in upcoming[:1]:
         yield FieldList(
-            ((Text("Next meeting"), page_link(ShortDateTime(first.starts_at), group.address, first.short)),)
+            (
+                (
+                    Text("Next meeting"),
+                    make_page_link(ShortDateTime(first.starts_at), group.slug, first.short_id),
+                ),
+            )
         )
-    if shown := (*upcoming, *meetings.list_past(tx, group.id, 1, since=ctx.begins)):
+    if shown := (*upcoming, *meetings.list_past(tx, group.id, 1, since=ctx.visible_since)):
         yield Heading(Text("Meetings"))
-        yield from (entry(ctx, meeting, in_full=True) for meeting in shown)
+        yield from (render_page_item(ctx, meeting, with_results=True) for meeting in shown)

@@ -1,138 +1,155 @@
 """Objections, which block a proposal and must receive a response, and comments, which never block."""
 
 from __future__ import annotations
+
 from bot.framework import hooks
 from bot.framework.events import MembersRemoved
-from bot.framework.feature import Feature
-from bot.framework.feature import Handler
-from bot.framework.feature import Lookup
-from bot.framework.feature import MessageType
-from bot.framework.feature import PublicAuditText
-from bot.framework.summaries import PrivilegedAct
-from bot.framework.summaries import SummarySection
-from bot.i18n import Plural
-from bot.i18n import Text
-from commands.governance.objections import commands
-from commands.governance.objections import lookup
-from commands.governance.objections import permissions
-from commands.governance.objections.handlers import amendments
-from commands.governance.objections.handlers import anonymous
-from commands.governance.objections.handlers import comments
-from commands.governance.objections.handlers import lifecycle
-from commands.governance.objections.handlers import list_comments
-from commands.governance.objections.handlers import response_table
+from bot.framework.feature import Feature, Handler, Lookup, MessageType, PublicAuditText
+from bot.framework.summaries import PrivilegedAct, SummarySection
+from bot.i18n import Plural, Text
+from commands.governance.objections import commands, lookup, notifications, permissions, summaries
+from commands.governance.objections.handlers import (
+    amendments,
+    anonymous,
+    comments,
+    disposition,
+    lifecycle,
+    mailing_lists,
+    show,
+)
 from commands.governance.objections.views import cards
-from commands.polls.api.opening import ConsequenceDue
-from commands.polls.api.voting import CommentMailed
-from commands.polls.api.voting import VoteChanged
+from commands.polls.api.opening import BindingPollEnded
+from commands.polls.api.voting import ListCommentReceived, VoteChanged
 from storage.objections import objections
 from storage.session import UnitOfWork
-from commands.governance.objections import notifications
-from commands.governance.objections import summaries
-from commands.governance.objections.handlers import show
 
 feature = Feature[UnitOfWork](
     name="objection",
     description=Text("objections: say why not, and get an answer"),
     commands=(
         Handler(
-            commands.Raise,
+            commands.RaiseObjection,
             lifecycle.raise_objection,
-            {"poll": permissions.may_object},
-            customize_form=lifecycle.objection_window,
-            alone=lifecycle.open_proposals,
-            is_nameless=anonymous.is_wanted,
+            {"poll": permissions.require_open_for_objections},
+            customize_form=lifecycle.customize_objection_form,
+            overview=lifecycle.show_open_proposals,
+            is_anonymous=anonymous.is_anonymous_submission,
             join_prompt=commands.OBJECTION_JOIN_PROMPT,
         ),
-        Handler(commands.List, comments.list_comments),
-        Handler(commands.Responses, response_table.show, {"poll": permissions.must_ask_everybody}),
-        Handler(commands.Sign, lifecycle.sign, {"objection": permissions.require_can_support}),
+        Handler(commands.ListComments, comments.list_comments),
         Handler(
-            commands.Answer,
-            lifecycle.answer,
+            commands.ShowCommentDisposition,
+            disposition.show_comment_disposition,
+            {"poll": permissions.require_public_comment_poll},
+        ),
+        Handler(
+            commands.SupportObjection,
+            lifecycle.support_objection,
+            {"objection": permissions.require_can_support},
+        ),
+        Handler(
+            commands.RespondToObjection,
+            lifecycle.respond_to_objection,
             {"objection": permissions.require_can_respond},
-            suits={"others": permissions.waits_for_answer},
-            customize_form=lifecycle.answer_window,
-        ),
-        Handler(commands.Use, amendments.use, {"objection": permissions.may_use}),
-        Handler(
-            commands.Choose,
-            amendments.choose,
-            {"part": permissions.may_choose},
-            suits={"only": permissions.has_wording},
+            suggestion_filters={"others": permissions.can_respond_in_bulk},
+            customize_form=lifecycle.customize_response_form,
         ),
         Handler(
-            commands.Hide,
-            comments.hide,
+            commands.AcceptAmendment,
+            amendments.accept_amendment,
+            {"objection": permissions.require_can_accept_amendment},
+        ),
+        Handler(
+            commands.VoteOnAmendments,
+            amendments.open_amendment_vote,
+            {"part": permissions.require_can_vote_on_amendments},
+            suggestion_filters={"only": permissions.is_amendment},
+        ),
+        Handler(
+            commands.HideComment,
+            comments.hide_comment,
             {"objection": permissions.require_can_hide},
-            undo=comments.show_again,
+            undo=comments.undo_hide_comment,
         ),
         Handler(
-            commands.Accept,
-            lifecycle.accept,
-            {"objection": permissions.may_resolve},
-            undo=lifecycle.restore,
-            is_nameless=anonymous.is_meant,
+            commands.ResolveObjection,
+            lifecycle.resolve_objection,
+            {"objection": permissions.require_can_resolve},
+            undo=lifecycle.restore_objection,
+            is_anonymous=anonymous.is_anonymous_author,
         ),
         Handler(
-            commands.Keep,
-            lifecycle.keep,
+            commands.MaintainObjection,
+            lifecycle.maintain_objection,
             {"objection": permissions.require_can_maintain},
-            is_nameless=anonymous.is_meant,
+            is_anonymous=anonymous.is_anonymous_author,
         ),
         Handler(
-            commands.Rule,
-            lifecycle.rule,
+            commands.OverruleObjection,
+            lifecycle.overrule_objection,
             {"objection": permissions.require_can_overrule},
-            undo=lifecycle.restore,
+            undo=lifecycle.restore_objection,
         ),
-        Handler(commands.Treat, lifecycle.treat, {"objection": permissions.require_can_convert}),
         Handler(
-            commands.Withdraw,
-            lifecycle.withdraw,
+            commands.EscalateComment,
+            lifecycle.escalate_comment,
+            {"objection": permissions.require_can_escalate},
+        ),
+        Handler(
+            commands.WithdrawObjection,
+            lifecycle.withdraw_objection,
             {"objection": permissions.require_can_withdraw},
-            undo=lifecycle.restore,
-            is_nameless=anonymous.is_meant,
+            undo=lifecycle.restore_objection,
+            is_anonymous=anonymous.is_anonymous_author,
         ),
         Handler(
-            commands.ConfirmComment, list_comments.confirm, {"objection": permissions.require_can_confirm}
+            commands.ConfirmComment,
+            mailing_lists.confirm_comment,
+            {"objection": permissions.require_can_confirm},
         ),
-        Handler(commands.Show, show.show),
+        Handler(commands.ShowObjection, show.show_objection),
     ),
     entities=(
         Lookup(
             "objection",
-            lookup.find,
-            lookup.suggest,
-            letter="O",
-            within={"poll": show.within},
-            began=lambda objection: objection.poll_opened_at,
+            lookup.get_objection,
+            lookup.suggest_objections,
+            id_prefix="O",
+            related_details={"poll": show.get_objection_details},
+            get_start_time=lambda objection: objection.poll_opened_at,
         ),
     ),
-    messages=(MessageType(notifications.ON_LIST, notifications.answer_on_list, on_lists=True),),
+    messages=(
+        MessageType(
+            notifications.LIST_RESPONSE_MESSAGE, notifications.render_list_response, to_mailing_lists=True
+        ),
+    ),
     listeners={
-        CommentMailed: list_comments.add,
-        ConsequenceDue: amendments.ranking_ended,
-        VoteChanged: lifecycle.vote_changed,
-        MembersRemoved: lifecycle.members_removed,
+        ListCommentReceived: mailing_lists.add_emailed_comment,
+        BindingPollEnded: amendments.apply_amendment_vote,
+        VoteChanged: lifecycle.sync_objection_with_vote,
+        MembersRemoved: lifecycle.void_outsider_objections,
     },
     hooks=(
-        hooks.inbox(notifications.needs, precheck=objections.WAITING),
+        hooks.inbox(notifications.list_inbox_items, precheck=objections.INBOX_QUERIES),
         hooks.summary_items(
-            {SummarySection.COMING: summaries.coming, SummarySection.TOPICS: summaries.topics}
+            {
+                SummarySection.UPCOMING: summaries.list_unanswered_objections,
+                SummarySection.AGENDA_ITEMS: summaries.suggest_agenda_items,
+            }
         ),
         hooks.minutes_lines(
             {
-                "objection.raised": summaries.in_minutes(cards.was_raised),
-                list_comments.MAILED: summaries.in_minutes(cards.was_raised),
-                "objection.answered": summaries.in_minutes(cards.was_answered),
-                "objection.accepted": summaries.in_minutes(cards.was_resolved),
-                "objection.ruled": summaries.in_minutes(cards.was_overruled),
+                "objection.raised": summaries.make_minutes_hook(cards.format_raised_line),
+                mailing_lists.EMAILED_KIND: summaries.make_minutes_hook(cards.format_raised_line),
+                "objection.answered": summaries.make_minutes_hook(cards.format_response_line),
+                "objection.accepted": summaries.make_minutes_hook(cards.format_resolved_line),
+                "objection.ruled": summaries.make_minutes_hook(cards.format_overruled_line),
             }
         ),
-        hooks.stakeholder_shares(summaries.shares),
+        hooks.stakeholder_shares(summaries.list_stakeholder_shares),
     ),
-    powers={
+    privileged_acts={
         "objection.ruled": PrivilegedAct(
             lambda n: Plural("{n} objection overruled", "{n} objections overruled", n=n), "objection.restored"
         ),
@@ -144,7 +161,7 @@ feature = Feature[UnitOfWork](
     audit={
         "objection.raised": PublicAuditText(Text("Objection raised")),
         "objection.reworded": PublicAuditText(Text("Objection reworded")),
-        list_comments.MAILED: PublicAuditText(Text("Comment by e-mail, not confirmed")),
+        mailing_lists.EMAILED_KIND: PublicAuditText(Text("Comment by e-mail, not confirmed")),
         "objection.confirmed": PublicAuditText(Text("Comment confirmed")),
         "objection.signed": PublicAuditText(Text("Objection supported")),
         "objection.unsigned": PublicAuditText(Text("Support of an objection taken back")),

@@ -17,7 +17,7 @@ from storage.objections import comments
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
-TEXT, RESOLVE, ORGANISATION = 2000, 1000, 100
+MAX_OBJECTION_LENGTH, MAX_HIDE_REASON_LENGTH, MAX_ORGANIZATION_LENGTH = 2000, 1000, 100
 """Limits in characters. The reason given with a vote has the same limit as an objection."""
 
 
@@ -28,7 +28,7 @@ class ObjectionKind(StrEnum):
     COMMENT = "comment"
 
 
-class Shown(StrEnum):
+class Attribution(StrEnum):
     """The way in which an objection's author is identified to the group."""
 
     NAME = "name"
@@ -36,7 +36,7 @@ class Shown(StrEnum):
     MEMBER = "member"
 
 
-class Opinion(StrEnum):
+class CommentOpinion(StrEnum):
     """A commenter's overall opinion of the text."""
 
     GOOD = comments.GOOD
@@ -44,11 +44,11 @@ class Opinion(StrEnum):
     NOT_GOOD = comments.NOT_GOOD
 
 
-UNRESOLVED: Final = (ObjectionStatus.OPEN, ObjectionStatus.HELD, ObjectionStatus.ANSWERED)
+UNRESOLVED_STATUSES: Final = (ObjectionStatus.OPEN, ObjectionStatus.HELD, ObjectionStatus.ANSWERED)
 """A response alone does not resolve an objection."""
 
 
-class Resolution(StrEnum):
+class ResponseDisposition(StrEnum):
     """The effect of a response on the proposal: it changes or it stays."""
 
     CHANGES = "changes"
@@ -58,7 +58,7 @@ class Resolution(StrEnum):
 OBJECTION_JOIN_PROMPT = JoinPrompt(Text("Only members can object."), Text("Your objection waits for that."))
 
 
-class Raise(Command):
+class RaiseObjection(Command):
     path = "objection raise"
     aliases = ("comment kind:comment",)
     description = Text("Object to a proposal")
@@ -77,13 +77,15 @@ class Raise(Command):
             description=Text("what would go wrong"),
             label=Text("What would go wrong?"),
             hint=Text("Your name and reason are shown at once."),
-            max_length=TEXT,
+            max_length=MAX_OBJECTION_LENGTH,
         ),
     ]
     resolve: Annotated[
         str,
         LongTextParam(
-            description=Text("what would resolve it"), label=Text("What would resolve it?"), max_length=TEXT
+            description=Text("what would resolve it"),
+            label=Text("What would resolve it?"),
+            max_length=MAX_OBJECTION_LENGTH,
         ),
     ] = ""
     part: Annotated[
@@ -101,24 +103,24 @@ class Raise(Command):
         ),
     ] = ObjectionKind.OBJECTION
     shown: Annotated[
-        Shown,
+        Attribution,
         ChoiceParam(
             description=Text("as whom the group sees you: name, region or member"),
             label=Text("Shown as"),
             hint=Text("Nobody in the group learns who you are. Who runs this server could find out."),
-            choices=Shown,
+            choices=Attribution,
         ),
-    ] = Shown.NAME
+    ] = Attribution.NAME
     opinion: Annotated[
-        Opinion | None,
+        CommentOpinion | None,
         ChoiceParam(
             description=Text("with a comment: what you think of the text"),
             label=Text("What do you think of it?"),
-            choices=Opinion,
+            choices=CommentOpinion,
             labels=(
-                (Opinion.GOOD, Text("Good as it is")),
-                (Opinion.CHANGES, Text("Good with changes")),
-                (Opinion.NOT_GOOD, Text("Not good")),
+                (CommentOpinion.GOOD, Text("Good as it is")),
+                (CommentOpinion.CHANGES, Text("Good with changes")),
+                (CommentOpinion.NOT_GOOD, Text("Not good")),
             ),
         ),
     ] = None
@@ -127,12 +129,12 @@ class Raise(Command):
         TextParam(
             description=Text("with a comment from outside: for whom you speak"),
             label=Text("Organisation"),
-            max_length=ORGANISATION,
+            max_length=MAX_ORGANIZATION_LENGTH,
         ),
     ] = ""
 
 
-class List(Command):
+class ListComments(Command):
     path = "objection list"
     aliases = ("comments",)
     description = Text("Read the comments on a text")
@@ -148,7 +150,7 @@ class List(Command):
     ] = 1
 
 
-class OfObjection(Command):
+class ObjectionCommand(Command):
     """Base class of the commands that act on one objection or comment."""
 
     objection: Annotated[
@@ -157,7 +159,7 @@ class OfObjection(Command):
     ]
 
 
-class Sign(OfObjection):
+class SupportObjection(ObjectionCommand):
     path = "objection sign"
     aliases = ("objection support",)
     description = Text("Support an objection of somebody else")
@@ -166,7 +168,7 @@ class Sign(OfObjection):
     example = "/objection sign O-1"
 
 
-class Answer(OfObjection):
+class RespondToObjection(ObjectionCommand):
     path = "objection answer"
     description = Text("Answer an objection")
     title = Text("Answer")
@@ -175,19 +177,25 @@ class Answer(OfObjection):
     form = FormSpec(Text("Send answer"), ("text", "resolution", "others"))
 
     text: Annotated[
-        str, LongTextParam(description=Text("your answer"), label=Text("Your answer"), max_length=TEXT)
+        str,
+        LongTextParam(
+            description=Text("your answer"), label=Text("Your answer"), max_length=MAX_OBJECTION_LENGTH
+        ),
     ]
     resolution: Annotated[
-        Resolution,
+        ResponseDisposition,
         ChoiceParam(
             description=Text("what happens to the proposal"),
             label=Text("What happens to the proposal?"),
-            choices=Resolution,
-            labels=((Resolution.CHANGES, Text("It changes")), (Resolution.STAYS, Text("It stays as it is"))),
+            choices=ResponseDisposition,
+            labels=(
+                (ResponseDisposition.CHANGES, Text("It changes")),
+                (ResponseDisposition.STAYS, Text("It stays as it is")),
+            ),
             # The IETF's terms: an issue is addressed, but not necessarily accommodated.
             aliases=(
-                (Resolution.CHANGES, "accommodated, changed, change, amended, accepted"),
-                (Resolution.STAYS, "considered, stay, unchanged, no change, rejected"),
+                (ResponseDisposition.CHANGES, "accommodated, changed, change, amended, accepted"),
+                (ResponseDisposition.STAYS, "considered, stay, unchanged, no change, rejected"),
             ),
         ),
     ]
@@ -203,7 +211,7 @@ class Answer(OfObjection):
     ] = ()
 
 
-class Use(OfObjection):
+class AcceptAmendment(ObjectionCommand):
     path = "objection use"
     description = Text("Put an objection's wording into the part")
     permission = Permission.FACILITATOR
@@ -213,7 +221,7 @@ class Use(OfObjection):
     seen: Annotated[str, TextParam(description=Text("which text you have read"), hidden=True)] = ""
 
 
-class Choose(Command):
+class VoteOnAmendments(Command):
     path = "objection choose"
     description = Text("Let members choose a wording")
     title = Text("Let members choose")
@@ -233,7 +241,7 @@ class Choose(Command):
     ] = ()
 
 
-class Hide(OfObjection):
+class HideComment(ObjectionCommand):
     path = "objection hide"
     description = Text("Hide a comment, and say why")
     title = Text("Hide this comment")
@@ -248,12 +256,12 @@ class Hide(OfObjection):
             description=Text("why"),
             label=Text("Why?"),
             hint=Text("Everybody can read the reason."),
-            max_length=RESOLVE,
+            max_length=MAX_HIDE_REASON_LENGTH,
         ),
     ]
 
 
-class Accept(OfObjection):
+class ResolveObjection(ObjectionCommand):
     path = "objection accept"
     aliases = ("objection resolved", "objection yes")
     description = Text("Say that your objection is resolved")
@@ -262,7 +270,7 @@ class Accept(OfObjection):
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
 
-class Keep(OfObjection):
+class MaintainObjection(ObjectionCommand):
     path = "objection keep"
     aliases = ("objection open",)
     description = Text("Keep your objection after an answer")
@@ -270,7 +278,7 @@ class Keep(OfObjection):
     example = "/objection keep O-1"
 
 
-class Rule(OfObjection):
+class OverruleObjection(ObjectionCommand):
     path = "objection rule"
     aliases = ("objection overrule",)
     description = Text("Overrule an objection, as a neutral facilitator")
@@ -280,17 +288,20 @@ class Rule(OfObjection):
     form = FormSpec(Text("Overrule"))
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    text: Annotated[str, LongTextParam(description=Text("your reasons"), label=Text("Why?"), max_length=TEXT)]
+    text: Annotated[
+        str,
+        LongTextParam(description=Text("your reasons"), label=Text("Why?"), max_length=MAX_OBJECTION_LENGTH),
+    ]
 
 
-class Treat(OfObjection):
+class EscalateComment(ObjectionCommand):
     path = "objection treat"
     description = Text("Treat a comment as an objection")
     permission = Permission.FACILITATOR
     example = "/objection treat O-1"
 
 
-class ConfirmComment(OfObjection):
+class ConfirmComment(ObjectionCommand):
     path = "objection confirm"
     description = Text("Confirm your comment from a mailing list")
     permission = Permission.ANYONE
@@ -299,7 +310,7 @@ class ConfirmComment(OfObjection):
     seen: Annotated[str, TextParam(description=Text("which text you have read"), hidden=True)] = ""
 
 
-class Withdraw(OfObjection):
+class WithdrawObjection(ObjectionCommand):
     path = "objection withdraw"
     aliases = ("object withdraw",)
     description = Text("Withdraw your objection, or your support")
@@ -309,7 +320,7 @@ class Withdraw(OfObjection):
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
 
-class Show(OfObjection):
+class ShowObjection(ObjectionCommand):
     path = "objection show"
     description = Text("Show an objection and its answer")
     permission = Permission.ANYONE
@@ -318,7 +329,7 @@ class Show(OfObjection):
     entry_points = (Page("O-"), Modal())
 
 
-class Responses(Command):
+class ShowCommentDisposition(Command):
     path = "objection table"
     aliases = ("objection responses",)
     description = Text("Show each comment beside its answer")

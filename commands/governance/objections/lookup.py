@@ -11,7 +11,7 @@ from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text
 from bot.models.interactions import Suggestion
 from bot.parse.tokenizer import parse_id_number, parse_item_id
-from commands.governance.objections.commands import UNRESOLVED, ObjectionKind
+from commands.governance.objections.commands import UNRESOLVED_STATUSES, ObjectionKind
 from commands.governance.objections.rules import is_new_wording
 from commands.governance.objections.views import cards
 from commands.polls.api.voting import guests
@@ -23,12 +23,12 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-SUGGESTED = 25
-MOST_COMMENTS = 50
+MAX_SUGGESTIONS = 25
+MAX_RECENT_COMMENTS = 50
 """Maximum number of comments that are listed with a poll's objections."""
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Objection:
+def get_objection(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> Objection:
     """Return the group's objection that a key, its short id or its poll's short id refers to.
 
     Raises:
@@ -36,62 +36,67 @@ def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Objection
     """
     tx, group_id = ctx.tx, ctx.group.id
     if is_key:
-        objection = objections.by_key(tx, group_id, typed)
-    elif typed.strip()[:1] in "pP":
-        objection = _against(ctx, typed)
+        objection = objections.find_by_key(tx, group_id, raw)
+    elif raw.strip()[:1] in "pP":
+        objection = _find_by_poll(ctx, raw)
     else:
-        objection = objections.by_number(tx, group_id, parse_id_number(typed, "o"))
+        objection = objections.find_by_number(tx, group_id, parse_id_number(raw, "o"))
     if objection is None:
         raise not_found(Text("There is no such objection here."))
     return objection
 
 
-def _against(ctx: CommandContext[UnitOfWork], typed: str) -> Objection | None:
+def _find_by_poll(ctx: CommandContext[UnitOfWork], raw: str) -> Objection | None:
     """Return the poll's only unresolved objection, preferring the caller's own and then non-comments.
 
     Raises:
         CommandError: Several remain. The error offers them as choices.
     """
-    number, item_number = parse_item_id(typed, "p")
+    number, item_number = parse_item_id(raw, "p")
     caller, poll = (
-        guests.own_number(ctx),
+        guests.find_caller_participant(ctx),
         polls.find_by_number(ctx.tx, ctx.group.id, number, None, item_number),
     )
     raised = list_objections_and_comments(ctx.tx, poll) if poll else []
-    matches = [objection for objection in raised if objection.state in UNRESOLVED]
+    matches = [objection for objection in raised if objection.state in UNRESOLVED_STATUSES]
     matches = [objection for objection in matches if objection.raised_by == caller] or matches
     matches = [objection for objection in matches if objection.kind == ObjectionKind.OBJECTION] or matches
     if len(matches) > 1:
-        choices = ((cards.label(objection), objection.short) for objection in matches)
+        choices = ((cards.format_objection_label(objection), objection.short_id) for objection in matches)
         raise invalid_argument("objection", Text("Which one do you mean?"), *choices)
     return matches[0] if matches else None
 
 
 def list_objections_and_comments(tx: UnitOfWork, poll: Poll) -> list[Objection]:
     """List all objections to a poll, followed by its most recent comments."""
-    return [*objections.list_for_poll(tx, poll.id), *comments.newest(tx, poll.id, MOST_COMMENTS)]
+    return [*objections.list_for_poll(tx, poll.id), *comments.list_newest(tx, poll.id, MAX_RECENT_COMMENTS)]
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_objections(
+    ctx: CommandContext[UnitOfWork], raw: str, accepts: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest the group's recent objections that match the input, unresolved ones first."""
     if ctx.group_or_none is None:
         return ()
-    newest = objections.newest(ctx.tx, ctx.group.id, 4 * SUGGESTED)
+    newest = objections.list_newest(ctx.tx, ctx.group.id, 4 * MAX_SUGGESTIONS)
     newest = [objection for objection in newest if objection.state != ObjectionStatus.HIDDEN]
-    matches = filter_matches(newest, typed, suits, lambda objection: f"{objection.short} {objection.text}")
-    matches.sort(key=lambda objection: objection.state not in UNRESOLVED)
-    return [Suggestion(objection.short, cards.label(objection)) for objection in matches[:SUGGESTED]]
+    matches = filter_matches(newest, raw, accepts, lambda objection: f"{objection.short_id} {objection.text}")
+    matches.sort(key=lambda objection: objection.state not in UNRESOLVED_STATUSES)
+    return [
+        Suggestion(objection.short_id, cards.format_objection_label(objection))
+        for objection in matches[:MAX_SUGGESTIONS]
+    ]
 
 
-def resolve_author(ctx: CommandContext[UnitOfWork], objection: Objection) -> int:
+def find_author_number(ctx: CommandContext[UnitOfWork], objection: Objection) -> int:
     """Return the participant number of an objection's real author, even if it is anonymous.
 
     Returns:
         0 if the vault cannot be read, or if the author's invitation was reassigned to someone else.
     """
-    if not objection.nameless:
+    if not objection.is_anonymous:
         return objection.raised_by
-    stored = ctx.web.secret(ctx.tx, objection.key) if ctx.web else ""
+    stored = ctx.web.read_secret(ctx.tx, objection.key) if ctx.web else ""
     participant, _, account = stored.partition(" ")
     if account:
         membership = memberships.find_latest_by_number(ctx.tx, objection.group_id, int(participant))
@@ -102,18 +107,18 @@ def resolve_author(ctx: CommandContext[UnitOfWork], objection: Objection) -> int
     return int(participant or 0)
 
 
-def list_amendments(tx: UnitOfWork, part: Poll) -> list[Objection]:
+def list_amendments(tx: UnitOfWork, item: Poll) -> list[Objection]:
     """List the unresolved objections that propose a new wording for an item, oldest first."""
-    raised = objections.list_for_poll(tx, part.id)
+    raised = objections.list_for_poll(tx, item.id)
     return [
         objection
         for objection in raised
-        if objection.state in UNRESOLVED and is_new_wording(part, objection.resolve)
+        if objection.state in UNRESOLVED_STATUSES and is_new_wording(item, objection.remedy)
     ]
 
 
-def get_contested_item(ctx: CommandContext[UnitOfWork], objection: Objection) -> Poll:
+def get_objection_item(ctx: CommandContext[UnitOfWork], objection: Objection) -> Poll:
     """Return the item that an objection is about, as the caller sees it."""
-    item = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person.id)
+    item = polls.find_in_any_group(ctx.tx, objection.poll_key, ctx.person_id.id)
     assert item is not None, "a poll is never deleted"
     return item

@@ -13,8 +13,8 @@ from bot.i18n import Bold, RelativeTime, ShortDateTime, Text
 from bot.models.members import Role
 from bot.rendering import phrases
 from commands.governance.objections import lookup
-from commands.governance.objections.commands import UNRESOLVED, ObjectionKind
-from commands.governance.objections.lookup import get_contested_item, list_amendments
+from commands.governance.objections.commands import UNRESOLVED_STATUSES, ObjectionKind
+from commands.governance.objections.lookup import get_objection_item, list_amendments
 from commands.governance.objections.rules import is_new_wording
 from commands.governance.objections.views import cards
 from commands.polls.api import opening
@@ -24,39 +24,39 @@ from storage import elections
 from storage.members import memberships
 from storage.objections import objections
 from storage.objections.objections import Objection, ObjectionStatus
-from storage.polls import consequences, pending_outcomes, polls
-from storage.polls.polls import Poll, is_letter
+from storage.polls import binding_polls, pending_outcomes, polls
+from storage.polls.polls import Poll, is_sign_on_method
 from storage.session import UnitOfWork
 
 
-def is_own(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
+def is_author(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Return whether the caller raised an objection, by name or anonymously."""
-    number = guests.own_number(ctx)
-    return number is not None and number == lookup.resolve_author(ctx, objection)
+    number = guests.find_caller_participant(ctx)
+    return number is not None and number == lookup.find_author_number(ctx, objection)
 
 
-def may_raise(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> None:
+def require_can_raise(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> None:
     """Check that a poll currently accepts objections or comments, depending on `kind`."""
-    (may_comment_on if kind is ObjectionKind.COMMENT else may_object)(ctx, poll)
+    (require_open_for_comments if kind is ObjectionKind.COMMENT else require_open_for_objections)(ctx, poll)
 
 
-def may_comment_on(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_open_for_comments(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that a poll accepts comments.
 
     It does so while it is open and while its outcome is pending, in which case the determination waits for
     the response. Calls for nominations and sign-on letters never do.
     """
-    if poll.purpose == elections.CALL:
+    if poll.purpose == elections.NOMINATION_PURPOSE:
         raise CommandError(
             Text("People can stand until {closes}. Then members vote.", closes=ShortDateTime(poll.closes_at))
         )
-    if is_letter(poll.method):
+    if is_sign_on_method(poll.method):
         raise CommandError(Text("Nobody comments on a letter: everybody can sign it."))
-    if pending_outcomes.of(ctx.tx, poll.id) is None:
-        may_object(ctx, poll)
+    if pending_outcomes.find_for_poll(ctx.tx, poll.id) is None:
+        require_open_for_objections(ctx, poll)
 
 
-def may_object(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_open_for_objections(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that voting on a poll has opened and that it has neither closed nor been cancelled."""
     if poll.state == "scheduled":
         raise CommandError(Text("Voting opens {opens}. Object then.", opens=RelativeTime(poll.opens_at)))
@@ -67,18 +67,21 @@ def may_object(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         raise CommandError(Text("Too late: this poll closed {closed}.", closed=RelativeTime(closed_at)))
 
 
-def must_be_live(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_unresolved(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that an objection is unresolved and can still be acted on.
 
     That ends when its poll is cancelled or has an outcome, unless the objection outlives the poll.
     """
-    if objection.state not in UNRESOLVED:
-        status = Bold(cards.STATES[ObjectionStatus(objection.state)])
+    if objection.state not in UNRESOLVED_STATUSES:
+        status = Bold(cards.STATUS_LABELS[ObjectionStatus(objection.state)])
         raise CommandError(Text("This objection is settled: {state}.", state=status))
     if objection.poll_state == "withdrawn":
         raise CommandError(Text("This poll was cancelled."))
     is_open = objection.poll_state == "open" and ctx.now < objection.closes_at
-    if not (is_open or objection.outlives_poll) and pending_outcomes.of(ctx.tx, objection.poll_id) is None:
+    if (
+        not (is_open or objection.outlives_poll)
+        and pending_outcomes.find_for_poll(ctx.tx, objection.poll_id) is None
+    ):
         raise CommandError(
             Text("Too late: this poll closed {closed}.", closed=RelativeTime(objection.closes_at))
         )
@@ -89,25 +92,28 @@ def require_can_support(ctx: CommandContext[UnitOfWork], objection: Objection) -
 
     Neither its author nor a current supporter can add their support.
     """
-    must_be_live(ctx, objection)
-    if objection.was_asked_for:
+    require_unresolved(ctx, objection)
+    if objection.is_public_comment:
         raise CommandError(Text("Comments are not counted. Write your own."))
-    if is_own(ctx, objection):
+    if is_author(ctx, objection):
         raise CommandError(
             Text("This is your own objection."),
-            buttons=(cards.button(objection, Text("Yes, resolved"), "objection accept"),),
+            buttons=(cards.make_objection_button(objection, Text("Yes, resolved"), "objection accept"),),
         )
-    if supports(ctx, objection):
+    if is_supporter(ctx, objection):
         raise CommandError(Text("You support this objection already."))
 
 
 def require_can_respond(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that the caller is the proposer or a facilitator, and not the unresolved objection's author."""
-    must_be_live(ctx, objection)
-    if is_own(ctx, objection):
+    require_unresolved(ctx, objection)
+    if is_author(ctx, objection):
         raise permission_denied(Text("This is your own objection. Somebody else answers it."))
-    if ctx.membership.number != objection.asked_by and ctx.membership.acts_as.rank < Role.FACILITATOR.rank:
-        proposer = memberships.find_by_number(ctx.tx, ctx.group.id, objection.asked_by)
+    if (
+        ctx.membership.number != objection.proposer
+        and ctx.membership.effective_role.rank < Role.FACILITATOR.rank
+    ):
+        proposer = memberships.find_by_number(ctx.tx, ctx.group.id, objection.proposer)
         if proposer is None:
             raise permission_denied(Text("Only a facilitator can answer this objection."))
         raise permission_denied(
@@ -115,38 +121,40 @@ def require_can_respond(ctx: CommandContext[UnitOfWork], objection: Objection) -
         )
 
 
-def may_resolve(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_can_resolve(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that an objection is unresolved and that the caller is its author."""
-    must_be_live(ctx, objection)
-    if not is_own(ctx, objection):
+    require_unresolved(ctx, objection)
+    if not is_author(ctx, objection):
         text = Text("Only {name} can say this.", name=phrases.name_or_erased(objection.name))
-        details = cards.button(objection, Text("Details"), "objection show")
+        details = cards.make_objection_button(objection, Text("Details"), "objection show")
         if ctx.membership_or_none is None or not passes_guard(require_can_respond, ctx, objection):
             raise permission_denied(text, details)
         text = Text("{text} To accept the point, answer that the proposal changes.", text=text)
-        raise permission_denied(text, cards.button(objection, Text("Answer"), "objection answer"), details)
+        raise permission_denied(
+            text, cards.make_objection_button(objection, Text("Answer"), "objection answer"), details
+        )
 
 
 def require_can_confirm(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that the caller may confirm a comment that arrived by email in their name."""
-    may_resolve(ctx, objection)
+    require_can_resolve(ctx, objection)
     if not objection.unconfirmed:
         raise CommandError(Text("This needs no confirmation."))
-    if objections.of_person(ctx.tx, objection.poll_id, objection.raised_by, objection.kind) is not None:
+    if objections.find_by_author(ctx.tx, objection.poll_id, objection.raised_by, objection.kind) is not None:
         raise CommandError(Text("You have a comment on this already. Please add your text there."))
 
 
 def require_can_maintain(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that the caller is the author of an objection that has received a response."""
-    may_resolve(ctx, objection)
+    require_can_resolve(ctx, objection)
     if objection.state != ObjectionStatus.ANSWERED:
         raise CommandError(Text("Your objection is open already."))
 
 
 def require_can_withdraw(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that an objection is unresolved and that the caller is its author or a supporter."""
-    must_be_live(ctx, objection)
-    if not is_own(ctx, objection) and not supports(ctx, objection):
+    require_unresolved(ctx, objection)
+    if not is_author(ctx, objection) and not is_supporter(ctx, objection):
         raise permission_denied(
             Text("Only {name} can withdraw this.", name=phrases.name_or_erased(objection.name))
         )
@@ -158,14 +166,14 @@ def require_can_overrule(ctx: CommandContext[UnitOfWork], objection: Objection) 
     Raises:
         CommandError: It is settled or only a comment, or the caller is not neutral.
     """
-    must_be_live(ctx, objection)
+    require_unresolved(ctx, objection)
     if objection.kind == ObjectionKind.COMMENT:
         raise CommandError(Text("A comment does not block, so nobody overrules it."))
     poll = polls.find_in_any_group(ctx.tx, objection.poll_key)
     assert poll is not None, "a poll is never deleted"
-    if objection.nameless and is_own(ctx, objection):
+    if objection.is_anonymous and is_author(ctx, objection):
         raise permission_denied(Text("This is your own objection. Somebody else rules on it."))
-    if reason := determination.why_not_neutral(ctx.tx, poll, ctx.membership.number):
+    if reason := determination.find_neutrality_conflict(ctx.tx, poll, ctx.membership.number):
         raise permission_denied(Text("Only a neutral facilitator can overrule it. {why}", why=reason))
 
 
@@ -177,22 +185,22 @@ def require_can_hide(ctx: CommandContext[UnitOfWork], objection: Objection) -> N
         raise CommandError(Text("This comment is hidden already."))
 
 
-def require_can_convert(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_can_escalate(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that a comment can be escalated to an objection.
 
     Voters have to object themselves, so that nobody else can reverse their vote.
     """
-    must_be_live(ctx, objection)
+    require_unresolved(ctx, objection)
     if objection.kind != ObjectionKind.COMMENT:
         raise CommandError(Text("This is an objection already."))
-    if objection.was_asked_for:
+    if objection.is_public_comment:
         raise CommandError(Text("Nobody votes on this, so nothing can be blocked."))
     if polls.find_voter(ctx.tx, objection.poll_id, objection.raised_by) is not None:
         raise CommandError(
             Text("{name} can vote, so only they can object.", name=phrases.name_or_erased(objection.name))
         )
     if (
-        objections.of_person(ctx.tx, objection.poll_id, objection.raised_by, ObjectionKind.OBJECTION)
+        objections.find_by_author(ctx.tx, objection.poll_id, objection.raised_by, ObjectionKind.OBJECTION)
         is not None
     ):
         raise CommandError(
@@ -200,64 +208,68 @@ def require_can_convert(ctx: CommandContext[UnitOfWork], objection: Objection) -
         )
 
 
-def supports(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
+def is_supporter(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Return whether the caller currently supports an objection."""
-    caller = guests.own_number(ctx)
+    caller = guests.find_caller_participant(ctx)
     return any(
-        supporter.objection_id == objection.id and supporter.participant == caller and not supporter.gone
-        for supporter in objections.supporters(ctx.tx, objection.poll_id)
+        supporter.objection_id == objection.id
+        and supporter.participant == caller
+        and not supporter.is_withdrawn
+        for supporter in objections.list_supporters(ctx.tx, objection.poll_id)
     )
 
 
-def _must_be_free(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
+def _require_amendable(ctx: CommandContext[UnitOfWork], item: Poll) -> None:
     """Check that an item can be edited and that no vote on its amendments is running."""
-    opening.may_amend(ctx, part)
-    if ranking := consequences.running_about(ctx.tx, part.group_id, consequences.WORDING, part.key):
-        show = make_button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
+    opening.require_can_reword(ctx, item)
+    if ranking := binding_polls.find_conflicting_poll(
+        ctx.tx, item.group_id, binding_polls.AMENDMENT_PURPOSE, item.key
+    ):
+        show = make_button(Text("Details"), "poll show", item.group_id, poll=ranking.key)
         text = Text("Members are choosing a wording for this part. Wait for the result.")
         raise CommandError(text, buttons=(show,))
 
 
-def may_use(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
+def require_can_accept_amendment(ctx: CommandContext[UnitOfWork], objection: Objection) -> None:
     """Check that an objection proposes a new wording for an item and that the caller may apply it."""
-    if not objection.poll_part or objection.kind != ObjectionKind.OBJECTION or not objection.resolve:
+    if not objection.poll_item_number or objection.kind != ObjectionKind.OBJECTION or not objection.remedy:
         raise CommandError(
             Text("This is no wording for a part. You can answer it, and edit the text yourself.")
         )
     require_can_respond(ctx, objection)
-    item = get_contested_item(ctx, objection)
-    _must_be_free(ctx, item)
-    if not is_new_wording(item, objection.resolve):
+    item = get_objection_item(ctx, objection)
+    _require_amendable(ctx, item)
+    if not is_new_wording(item, objection.remedy):
         raise CommandError(Text("This wording changes nothing."))
 
 
-def may_choose(ctx: CommandContext[UnitOfWork], part: Poll) -> None:
+def require_can_vote_on_amendments(ctx: CommandContext[UnitOfWork], item: Poll) -> None:
     """Check that an item has amendments and that a ranked vote on them can be opened.
 
     The vote is refused if it would publish a text from before the group became public.
     """
-    if part.part_of is None:
+    if item.parent_id is None:
         raise CommandError(Text("Name one part of a text, such as P-1.2."))
-    _must_be_free(ctx, part)
-    if (since := ctx.group.public_from) is not None and part.opens_at < since <= ctx.now:
+    _require_amendable(ctx, item)
+    if (since := ctx.group.public_from) is not None and item.opens_at < since <= ctx.now:
         raise CommandError(
             Text("This text is not public, and a ranking would be. Use one of the wordings instead.")
         )
-    if not list_amendments(ctx.tx, part):
+    if not list_amendments(ctx.tx, item):
         raise CommandError(Text("Nobody has proposed another wording for this part."))
 
 
-def has_wording(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
+def is_amendment(ctx: CommandContext[UnitOfWork], objection: Objection) -> bool:
     """Return whether an objection is unresolved and proposes a wording for an item."""
-    return bool(objection.poll_part and objection.resolve) and objection.state in UNRESOLVED
+    return bool(objection.poll_item_number and objection.remedy) and objection.state in UNRESOLVED_STATUSES
 
 
-def waits_for_answer(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
+def can_respond_in_bulk(ctx: CommandContext[UnitOfWork], comment: Objection) -> bool:
     """Return whether the caller can include a public comment in a response to several comments."""
-    return comment.was_asked_for and passes_guard(require_can_respond, ctx, comment)
+    return comment.is_public_comment and passes_guard(require_can_respond, ctx, comment)
 
 
-def must_ask_everybody(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_public_comment_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that a poll is a call for public comments."""
     if poll.method != "comments":
         raise CommandError(Text("Only a call for comments has a table of answers."))

@@ -10,13 +10,13 @@ def collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
-def is_new_wording(part: Poll, wording: str) -> bool:
+def is_new_wording(item: Poll, wording: str) -> bool:
     """Return whether a proposed wording differs from an item's text in more than whitespace.
 
     A wording without letters or digits does not count, because people enter a dash when they have nothing
     to propose.
     """
-    current = part.text or part.question
+    current = item.text or item.question
     return any(char.isalnum() for char in wording) and collapse_whitespace(wording) != collapse_whitespace(
         current
     )

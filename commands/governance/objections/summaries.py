@@ -9,56 +9,63 @@ from bot.framework.summaries import MinutesLine, StakeholderShare, SummaryContex
 from bot.i18n import LazyText, Text
 from bot.parse.tokenizer import parse_id_number
 from commands.governance.objections.views import cards, public_comments
-from commands.polls.api.voting import author
+from commands.polls.api.voting import format_objection_author
 from storage.objections import comments, objections
 from storage.objections.objections import Objection
 from storage.session import UnitOfWork
 
 
-def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_unanswered_objections(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield, for coordinators only, a digest line for each poll with unanswered objections."""
-    if not context.coordinates:
+    if not context.is_coordinator:
         return
-    unanswered = objections.unanswered(context.tx, context.group.id)
+    unanswered = objections.list_unanswered(context.tx, context.group.id)
     for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
         first, *others = poll_objections
-        names = [author(objection) for objection in (first, *others)]
-        yield SummaryItem(first.closes_at, cards.unanswered(first.question, names), urgent=True)
+        names = [format_objection_author(objection) for objection in (first, *others)]
+        yield SummaryItem(
+            first.closes_at, cards.format_unanswered_authors(first.question, names), is_urgent=True
+        )
 
 
-def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def suggest_agenda_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield agenda suggestions for polls with unanswered objections or comments, except check-ins."""
     unanswered = (
         objection
-        for objection in objections.unanswered(context.tx, context.group.id)
+        for objection in objections.list_unanswered(context.tx, context.group.id)
         if not objection.is_check_in
     )
     for _, poll_objections in groupby(unanswered, key=lambda objection: objection.poll_id):
         first, *others = poll_objections
-        text = cards.how_many_wait(1 + len(others))
+        text = cards.format_unanswered_count(1 + len(others))
         card = ("poll card", first.poll_key)
-        yield SummaryItem(first.closes_at, text, title=first.question, card=card, about=first.poll)
-    for poll in comments.of_group(context.tx, context.group.id):
-        text, card = public_comments.how_many_wait(poll.waiting), ("poll card", poll.poll_key)
-        yield SummaryItem(poll.closes_at, text, title=poll.question, card=card, about=f"P-{poll.number}")
+        yield SummaryItem(
+            first.closes_at, text, title=first.question, card=card, agenda_ids=first.poll_short_id
+        )
+    for poll in comments.list_unanswered_polls(context.tx, context.group.id):
+        text, card = public_comments.format_unanswered_count(poll.unanswered), ("poll card", poll.poll_key)
+        yield SummaryItem(poll.closes_at, text, title=poll.question, card=card, agenda_ids=f"P-{poll.number}")
 
 
-def in_minutes(
-    say: Callable[[Objection], LazyText],
+def make_minutes_hook(
+    format_line: Callable[[Objection], LazyText],
 ) -> Callable[[UnitOfWork, int, str, str], MinutesLine | None]:
     """Return a hook that records an objection in the minutes, under the agenda item of its poll."""
 
     def make_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
-        objection = objections.by_number(tx, group_id, parse_id_number(short_id, "o"))
+        objection = objections.find_by_number(tx, group_id, parse_id_number(short_id, "o"))
         return (
-            MinutesLine(say(objection), objection.poll) if objection and not objection.is_check_in else None
+            MinutesLine(format_line(objection), objection.poll_short_id)
+            if objection and not objection.is_check_in
+            else None
         )
 
     return make_line
 
 
-def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
+def list_stakeholder_shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
     """Yield the period's objections and comments, counted by stakeholder group."""
     yield StakeholderShare(
-        Text("Commented"), dict(objections.counts(context.tx, context.group.id, context.since, context.until))
+        Text("Commented"),
+        dict(objections.count_by_stakeholder(context.tx, context.group.id, context.since, context.until)),
     )

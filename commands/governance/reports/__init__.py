@@ -16,22 +16,42 @@ feature = Feature[UnitOfWork](
     name="report",
     description=Text("reports for any time, and for those who wait for one"),
     commands=(
-        Handler(commands.Show, show.show),
-        Handler(commands.Balance, show.balance),
-        Handler(commands.Schedule, submission.schedule, customize_form=submission.settings_window),
-        Handler(commands.Write, submission.write, customize_form=submission.window),
+        Handler(commands.ShowReport, show.show_report),
+        Handler(commands.ShowStakeholderBalance, show.show_stakeholder_balance),
+        Handler(
+            commands.ScheduleReports,
+            submission.schedule_reports,
+            customize_form=submission.customize_schedule_form,
+        ),
+        Handler(
+            commands.SubmitReport,
+            submission.submit_report,
+            customize_form=submission.customize_submission_form,
+        ),
     ),
     jobs=(Job(commands.REPORT_DUE_JOB, "digest", jobs.request_report),),
     messages=(
-        MessageType(notifications.POSTED, notifications.to_group, on_lists=True),
-        MessageType(notifications.RECEIVED, notifications.to_receiver, on_lists=True),
+        MessageType(
+            notifications.GROUP_REPORT_MESSAGE, notifications.render_group_report, to_mailing_lists=True
+        ),
+        MessageType(
+            notifications.RECIPIENT_REPORT_MESSAGE,
+            notifications.render_recipient_report,
+            to_mailing_lists=True,
+        ),
     ),
     hooks=(
-        hooks.inbox(notifications.needs, precheck=(schedules.OWED,)),
+        hooks.inbox(notifications.list_inbox_items, precheck=(schedules.INBOX_QUERY,)),
         hooks.summary_items(
-            {SummarySection.REPORTS: summaries.to_read, SummarySection.STANDING: summaries.last_year}
+            {
+                SummarySection.REPORTS: summaries.list_recent_reports,
+                SummarySection.STATUS: summaries.list_annual_report_link,
+            }
         ),
-        hooks.group_page(show.on_group_page),
+        hooks.group_page(show.render_report_link),
     ),
-    audit={"report.scheduled": Text("Report set up"), reports.SENT: PublicAuditText(Text("Report sent"))},
+    audit={
+        "report.scheduled": Text("Report set up"),
+        reports.REPORT_SENT_KIND: PublicAuditText(Text("Report sent")),
+    },
 )

@@ -3,7 +3,7 @@
 from enum import StrEnum
 from typing import Annotated, Final
 
-from bot.framework.commands import A_YEAR, Command, FormSpec, Menu, MenuItem, Modal, Page, Permission
+from bot.framework.commands import ANY_PERIOD, Command, FormSpec, Menu, MenuItem, Modal, Page, Permission
 from bot.framework.params import BoolParam, ChoiceParam, LongTextParam, TextParam
 from bot.i18n import Text
 
@@ -11,19 +11,19 @@ from bot.i18n import Text
 REPORT_DUE_JOB: Final = "report due"
 
 
-_PERIOD = TextParam(
+_PERIOD_PARAM = TextParam(
     description=Text("which time, such as 2027 or july to september"),
     label=Text("Which time?"),
     max_length=100,
 )
-_ANSWER = LongTextParam(
+_ANSWER_PARAM = LongTextParam(
     description=Text("your answer to a question of the receiver"), label=Text("Your answer"), max_length=1500
 )
-ANSWERS = ("first", "second", "third", "fourth", "fifth")
+ANSWER_FIELDS = ("first", "second", "third", "fourth", "fifth")
 """Names of the answer parameters. A Discord form has at most five fields."""
 
 
-class Show(Command):
+class ShowReport(Command):
     path = "report show"
     aliases = ("report",)
     title = Text("Report")
@@ -32,13 +32,13 @@ class Show(Command):
     read_only = True
     long_running = True
     example = '/report show "this quarter"'
-    entry_points = (MenuItem(Menu.MORE), Page("report"), Page(A_YEAR), Modal())
+    entry_points = (MenuItem(Menu.MORE), Page("report"), Page(ANY_PERIOD), Modal())
 
-    period: Annotated[str, _PERIOD] = ""
+    period: Annotated[str, _PERIOD_PARAM] = ""
     plain: Annotated[bool, BoolParam(description=Text("yes: as text to copy"), hidden=True)] = False
 
 
-class Balance(Command):
+class ShowStakeholderBalance(Command):
     path = "report balance"
     aliases = (
         "balance",
@@ -52,10 +52,10 @@ class Balance(Command):
     example = "/report balance"
     entry_points = (Modal(),)
 
-    period: Annotated[str, _PERIOD] = ""
+    period: Annotated[str, _PERIOD_PARAM] = ""
 
 
-class Every(StrEnum):
+class ReportFrequency(StrEnum):
     """The interval at which a report is due."""
 
     NEVER = "never"
@@ -63,7 +63,7 @@ class Every(StrEnum):
     YEAR = "year"
 
 
-class Schedule(Command):
+class ScheduleReports(Command):
     path = "report schedule"
     aliases = ("report set", "report every")
     title = Text("Report")
@@ -74,23 +74,23 @@ class Schedule(Command):
     entry_points = (MenuItem(Menu.MANAGE),)
 
     every: Annotated[
-        Every,
+        ReportFrequency,
         ChoiceParam(
             description=Text("never, quarter or year"),
             label=Text("How often?"),
-            choices=Every,
+            choices=ReportFrequency,
             labels=(
-                (Every.NEVER, Text("Never")),
-                (Every.QUARTER, Text("Every 3 months")),
-                (Every.YEAR, Text("Every year")),
+                (ReportFrequency.NEVER, Text("Never")),
+                (ReportFrequency.QUARTER, Text("Every 3 months")),
+                (ReportFrequency.YEAR, Text("Every year")),
             ),
             aliases=(
-                (Every.NEVER, "no, none, off, stop"),
+                (ReportFrequency.NEVER, "no, none, off, stop"),
                 (
-                    Every.QUARTER,
+                    ReportFrequency.QUARTER,
                     "quarterly, every quarter, each quarter, 3 months, three months, every three months",
                 ),
-                (Every.YEAR, "yearly, annually, annual, each year, once a year"),
+                (ReportFrequency.YEAR, "yearly, annually, annual, each year, once a year"),
             ),
         ),
     ]
@@ -114,7 +114,7 @@ class Schedule(Command):
     ] = None
 
 
-class Write(Command):
+class SubmitReport(Command):
     path = "report write"
     aliases = ("report send",)
     title = Text("Write report")
@@ -124,10 +124,10 @@ class Write(Command):
     example = Text('/report write "We need two more editors."')
     form = FormSpec(Text("Send report"), ("first",))
 
-    first: Annotated[str, _ANSWER]
-    second: Annotated[str, _ANSWER] = ""
-    third: Annotated[str, _ANSWER] = ""
-    fourth: Annotated[str, _ANSWER] = ""
-    fifth: Annotated[str, _ANSWER] = ""
-    period: Annotated[str, _PERIOD] = ""
+    first: Annotated[str, _ANSWER_PARAM]
+    second: Annotated[str, _ANSWER_PARAM] = ""
+    third: Annotated[str, _ANSWER_PARAM] = ""
+    fourth: Annotated[str, _ANSWER_PARAM] = ""
+    fifth: Annotated[str, _ANSWER_PARAM] = ""
+    period: Annotated[str, _PERIOD_PARAM] = ""
     asked: Annotated[str, TextParam(description=Text("which questions were shown"), hidden=True)] = ""

@@ -11,80 +11,96 @@ from bot.errors import ParseError, invalid_argument, not_found
 from bot.framework.context import CommandContext
 from bot.i18n import LongDate, Text
 from bot.models.members import Group, GroupStatus
-from commands.governance.reports.commands import Every
-from commands.governance.reports.rules import ReportingPeriod, read_period
-from commands.governance.reports.views import Written
+from commands.governance.reports.commands import ReportFrequency
+from commands.governance.reports.rules import ReportingPeriod, parse_reporting_period
+from commands.governance.reports.views import ReportSubmission
 from storage import reports
 from storage.digests import schedules
-from storage.digests.schedules import Digest
+from storage.digests.schedules import DigestSchedule
 from storage.groups import groups
 from storage.members import memberships
 from storage.session import UnitOfWork
 
-AUDIENCE: Final = "report"
+REPORT_AUDIENCE: Final = "report"
 """The `audience` that marks the report schedule among a group's digest schedules."""
-RULES: Final = {Every.NEVER: "", Every.QUARTER: "FREQ=MONTHLY;INTERVAL=3", Every.YEAR: "FREQ=YEARLY"}
+RECURRENCE_RULES: Final = {
+    ReportFrequency.NEVER: "",
+    ReportFrequency.QUARTER: "FREQ=MONTHLY;INTERVAL=3",
+    ReportFrequency.YEAR: "FREQ=YEARLY",
+}
 """Reports follow the calendar, as at Apache: submitting January's in February does not postpone April's."""
 
 
-def period_of(ctx: CommandContext[UnitOfWork], typed: str) -> ReportingPeriod:
+def get_reporting_period(ctx: CommandContext[UnitOfWork], raw: str) -> ReportingPeriod:
     """Parse a reporting period in the group's time zone, and check that there is something to report.
 
     Raises:
         CommandError: The input is not understood, or the period is in the future, or it ended before the
             group's history that the caller can see.
     """
-    timezone = ctx.group.zone
+    timezone = ctx.group.timezone
     try:
-        period = read_period(typed, to_local_date(ctx.now, timezone))
+        period = parse_reporting_period(raw, to_local_date(ctx.now, timezone))
     except ParseError as misread:
         raise invalid_argument("period", misread.text) from None
-    if period.begins(timezone) > ctx.now:
-        raise invalid_argument("period", Text("{period} has not begun.", period=period.words(timezone)))
-    if period.ends(timezone) <= ctx.begins:
+    if period.get_start(timezone) > ctx.now:
+        raise invalid_argument(
+            "period", Text("{period} has not begun.", period=period.format_label(timezone))
+        )
+    if period.get_end(timezone) <= ctx.visible_since:
         raise not_found(Text("There is no such page."))
-    if period.ends(timezone) <= (created_at := groups.get_row(ctx.tx, ctx.group.id).created_at):
+    if period.get_end(timezone) <= (created_at := groups.get_group_row(ctx.tx, ctx.group.id).created_at):
         raise invalid_argument(
             "period", Text("This group began on {day}. Choose a later time.", day=LongDate(created_at))
         )
     return period
 
 
-def written(tx: UnitOfWork, group_id: int, sent: reports.Sent) -> Written:
+def load_report_submission(tx: UnitOfWork, group_id: int, row: reports.SubmittedReport) -> ReportSubmission:
     """Build a submitted report from its audit entry, with its period, author and answers."""
-    period = read_period(json.loads(sent.body)["facts"]["period"], sent.at.date())
-    membership = memberships.find_latest_by_number(tx, group_id, sent.by)
-    return Written(period, sent.at, membership.name if membership else "", json.loads(sent.answers or "[]"))
+    period = parse_reporting_period(json.loads(row.body)["facts"]["period"], row.submitted_at.date())
+    membership = memberships.find_latest_by_number(tx, group_id, row.submitted_by)
+    return ReportSubmission(
+        period, row.submitted_at, membership.name if membership else "", json.loads(row.answers or "[]")
+    )
 
 
-def find_report_schedule(tx: UnitOfWork, group_id: int) -> Digest | None:
+def find_report_schedule(tx: UnitOfWork, group_id: int) -> DigestSchedule | None:
     """Return the group's report schedule, or None if it has never been set up."""
     return next(
-        (schedule for schedule in schedules.of_group(tx, group_id) if schedule.audience == AUDIENCE), None
+        (
+            schedule
+            for schedule in schedules.list_schedules(tx, group_id)
+            if schedule.audience == REPORT_AUDIENCE
+        ),
+        None,
     )
 
 
-def get_current_period(rule: str, at: datetime, zone: str) -> ReportingPeriod:
+def get_current_period(rule: str, now: datetime, timezone: str) -> ReportingPeriod:
     """Return the calendar year containing `now` if the recurrence rule is yearly, or else the quarter."""
-    return ReportingPeriod.of_months(to_local_date(at, zone), 12 if rule == RULES[Every.YEAR] else 3)
+    return ReportingPeriod.containing(
+        to_local_date(now, timezone), 12 if rule == RECURRENCE_RULES[ReportFrequency.YEAR] else 3
+    )
 
 
-def find_overdue_period(settings: Digest | None, zone: str) -> ReportingPeriod | None:
+def find_unreported_period(schedule: DigestSchedule | None, timezone: str) -> ReportingPeriod | None:
     """Return the period for which a report is due, or None. Missed periods are merged into one."""
-    if settings is None or settings.told_from >= settings.told_at:
+    if schedule is None or schedule.period_start >= schedule.period_end:
         return None
     return ReportingPeriod(
-        to_local_date(settings.told_from, zone), to_local_date(settings.told_at - datetime.resolution, zone)
+        to_local_date(schedule.period_start, timezone),
+        to_local_date(schedule.period_end - datetime.resolution, timezone),
     )
 
 
-def find_recipient_group(tx: UnitOfWork, receiver: str) -> Group | None:
+def find_recipient_group(tx: UnitOfWork, recipient: str) -> Group | None:
     """Return the group that receives reports, or None if it is closed or the recipient is not a group."""
-    group = groups.by_key(tx, receiver) if receiver and "@" not in receiver else None
-    return group if group is not None and group.stage is not GroupStatus.CLOSED else None
+    group = groups.find_by_key(tx, recipient) if recipient and "@" not in recipient else None
+    return group if group is not None and group.status is not GroupStatus.CLOSED else None
 
 
-def get_recipient_name(tx: UnitOfWork, receiver: str) -> str:
+def get_recipient_name(tx: UnitOfWork, recipient: str) -> str:
     """Return the recipient's group name or email address, or "" if there is none or the group is closed."""
-    group = find_recipient_group(tx, receiver)
-    return group.name if group else receiver if "@" in receiver else ""
+    group = find_recipient_group(tx, recipient)
+    return group.name if group else recipient if "@" in recipient else ""

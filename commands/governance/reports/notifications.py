@@ -8,21 +8,21 @@ from bot.addresses import ChannelRef
 from bot.blocks import Block, ButtonRow, Footnote, Heading, Paragraph, make_button
 from bot.framework.context import CommandContext, MessageContext
 from bot.framework.inbox import InboxItem
-from bot.framework.summaries import ALWAYS
+from bot.framework.summaries import BEGINNING_OF_TIME
 from bot.i18n import LazyText, Text
 from bot.models.interactions import MessageContent
 from bot.models.members import Group
 from bot.rendering.phrases import join_lines, with_group_name, with_label
 from commands.governance.reports import views
-from commands.governance.reports.commands import Write
+from commands.governance.reports.commands import SubmitReport
 from commands.governance.reports.handlers import statistics
 from commands.governance.reports.lookup import (
-    find_overdue_period,
+    find_unreported_period,
     get_current_period,
     get_recipient_name,
-    written,
+    load_report_submission,
 )
-from commands.governance.reports.views import Written
+from commands.governance.reports.views import ReportSubmission
 from storage import reports
 from storage.account import notifications
 from storage.digests import schedules
@@ -31,101 +31,110 @@ from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork
 
-POSTED, RECEIVED = "report", "report received"
+GROUP_REPORT_MESSAGE, RECIPIENT_REPORT_MESSAGE = "report", "report received"
 """Message kinds for the group's and the recipient's copy. The subject is "group id/audit entry number"."""
 
 
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item for each group in which the caller is a facilitator and a report is due."""
-    for schedule in schedules.owed_reports(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
+    for schedule in (
+        schedules.list_outstanding_reports(ctx.tx, ctx.person_id.id) if ctx.person_id.id is not None else ()
+    ):
         group = people.get_group(ctx.tx, schedule.group_id)
         period, recipient = (
-            find_overdue_period(schedule, group.zone),
-            get_recipient_name(ctx.tx, schedule.sent_to),
+            find_unreported_period(schedule, group.timezone),
+            get_recipient_name(ctx.tx, schedule.recipient),
         )
         assert period is not None, "it was looked for"
-        when = period.words(group.zone)
+        when = period.format_label(group.timezone)
         text: LazyText = with_label(Text("A report is due:"), when)
         if recipient:
             text = with_label(Text("{receiver} waits for a report:", receiver=recipient), when)
-        submit = make_button(Text("Write report"), Write.path, group.id, period=str(period))
-        numbers = views.read(group, period, Text("See the numbers"))
+        submit = make_button(Text("Write report"), SubmitReport.path, group.id, period=str(period))
+        numbers = views.make_report_button(group, period, Text("See the numbers"))
         yield InboxItem(
             with_group_name(groups.get_other_group_name(ctx.tx, ctx.group_or_none, group.id), text),
             (submit, numbers),
-            due=get_current_period(schedule.rule, schedule.told_from, group.zone).ends(group.zone),
-            names=True,
+            due_at=get_current_period(schedule.rule, schedule.period_start, group.timezone).get_end(
+                group.timezone
+            ),
+            mention_if_unreachable=True,
             key=schedule.key,
             page=numbers,
         )
 
 
-def enqueue_report(ctx: CommandContext[UnitOfWork], kind: str, to: Group, seq: int) -> None:
+def enqueue_report(ctx: CommandContext[UnitOfWork], kind: str, destination: Group, seq: int) -> None:
     """Queue a report for a group's channels and for its members who take part by email."""
     email_settings = (
         notifications.find_settings(ctx.tx, person_id)
-        for person_id in people.by_mail(ctx.tx, to.id)
-        if person_id != ctx.person.id
+        for person_id in people.list_email_only_person_ids(ctx.tx, destination.id)
+        if person_id != ctx.person_id.id
     )
     for address in (
-        *groups.list_channel_addresses(ctx.tx, to.id),
-        *(settings.address for settings in email_settings if settings and settings.takes(ctx.now)),
+        *groups.list_channel_addresses(ctx.tx, destination.id),
+        *(settings.address for settings in email_settings if settings and settings.is_reachable(ctx.now)),
     ):
         outbox.enqueue_message(ctx.tx, kind, f"{ctx.group.id}/{seq}", address, ctx.now)
 
 
-def _message(context: MessageContext[UnitOfWork], *, is_own: bool) -> MessageContent:
+def _render_report_message(context: MessageContext[UnitOfWork], *, is_own: bool) -> MessageContent:
     """Render a submitted report. Every copy has the same figures, namely those that outsiders may see."""
     tx, (group_id, seq) = context.tx, map(int, context.subject.split("/"))
     group = people.get_group(tx, group_id)
-    report: Written = written(tx, group_id, reports.sent(tx, group_id, ALWAYS, 1, seq + 1)[0])
-    statistics_context = statistics.context_of(
-        context.registry, tx, group, report.period, report.at, is_outside=True
+    report: ReportSubmission = load_report_submission(
+        tx, group_id, reports.list_submitted_reports(tx, group_id, BEGINNING_OF_TIME, 1, seq + 1)[0]
     )
-    title, footnotes = views.title(group, report.period), [views.sent_by(report, group.zone)]
-    if report.period.ends(group.zone) > report.at:
-        footnotes.append(views.not_over(report.at, group.zone))
+    statistics_context = statistics.make_report_context(
+        context.registry, tx, group, report.period, report.submitted_at, is_outside=True
+    )
+    title, footnotes = (
+        views.format_report_title(group, report.period),
+        [views.format_submitted_by(report, group.timezone)],
+    )
+    if report.period.get_end(group.timezone) > report.submitted_at:
+        footnotes.append(views.format_interim_note(report.submitted_at, group.timezone))
     blocks: list[Block] = [
         Heading(title),
-        Paragraph(join_lines(*statistics.summary(statistics_context))),
-        *views.answers(report),
+        Paragraph(join_lines(*statistics.list_summary_lines(statistics_context))),
+        *views.render_report_answers(report),
     ]
     # Activity from before a group became public stays private, including labels used only by action items
     # from then.
     labels = [
         action_items
-        for action_items in statistics.by_label(statistics_context)
-        if action_items[-1].opened_at >= (group.public_from or ALWAYS)
+        for action_items in statistics.group_action_items_by_label(statistics_context)
+        if action_items[-1].created_at >= (group.public_from or BEGINNING_OF_TIME)
     ]
-    blocks += views.labels(labels, statistics_context.until)
+    blocks += views.render_label_progress(labels, statistics_context.until)
     address, web = ChannelRef.parse(context.address), context.registry.web
     if is_own:
-        blocks.append(ButtonRow((views.read(group, report.period, Text("Read report")),)))
+        blocks.append(ButtonRow((views.make_report_button(group, report.period, Text("Read report")),)))
     elif (
         web is not None
         and group.public_from is not None
-        and group.public_from < min(report.at, report.period.ends(group.zone))
+        and group.public_from < min(report.submitted_at, report.period.get_end(group.timezone))
     ):
         footnotes.append(
-            Text("Read it here: {link}", link=f"{web.url}/{group.address}/report?period={report.period}")
+            Text("Read it here: {link}", link=f"{web.url}/{group.slug}/report?period={report.period}")
         )
-    recipient_group = None if is_own else groups.find_by_channel(tx, str(address.home))
-    person = people.person_of_address(tx, context.address) if address.is_private else None
+    recipient_group = None if is_own else groups.find_by_channel(tx, str(address.without_thread))
+    person = people.find_person_id_by_address(tx, context.address) if address.is_private else None
     settings = notifications.find_settings(tx, person) if person is not None else None
     return MessageContent(
         (*blocks, Footnote(join_lines(*footnotes))),
-        settings.reader if settings else (recipient_group or group).reader,
-        push=Text("Report: {title}", title=title),
-        groups=(group.id,) if is_own else (),
+        settings.locale if settings else (recipient_group or group).locale,
+        notification_text=Text("Report: {title}", title=title),
+        group_ids=(group.id,) if is_own else (),
         is_silent=True,
     )
 
 
-def to_group(context: MessageContext[UnitOfWork]) -> MessageContent:
+def render_group_report(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render a submitted report for the reporting group, with a button that opens it in full."""
-    return _message(context, is_own=True)
+    return _render_report_message(context, is_own=True)
 
 
-def to_receiver(context: MessageContext[UnitOfWork]) -> MessageContent:
+def render_recipient_report(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render a submitted report for its recipient, with a link if the report is public."""
-    return _message(context, is_own=False)
+    return _render_report_message(context, is_own=False)

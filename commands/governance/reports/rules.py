@@ -10,31 +10,33 @@ from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 from typing import Final
 
-from bot.dates.recurrence_text import MONTHS as MONTH_NAMES
+from bot.dates.recurrence_text import MONTH_NAMES
 from bot.dates.timezones import local_to_utc
-from bot.dates.tokenizer import MONTH, MONTHS, fold, terms
+from bot.dates.tokenizer import MONTH_PATTERN, MONTHS, normalize_phrase, to_grammar_terms
 from bot.errors import ParseError
 from bot.frozen import frozen
 from bot.i18n import LazyText, ShortDay, Text
-from bot.i18n.input_words import compile_localized, keyword_set, known, vocabulary
+from bot.i18n.input_words import compile_localized, keyword_set, list_typing_languages, load_vocabulary
 
 _DAY: Final = timedelta(days=1)
-_LENGTHS: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
-_YEAR: Final = r"(?P<year>(?:19[7-9]|2\d\d)\d)"
-_NAMED: Final = (
-    rf"(?:#?(?P<day>\d\d?) )?(?P<month>{MONTH})(?: #?(?P<after>\d\d?))?"
+_MONTHS_PER_UNIT: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
+_YEAR_PATTERN: Final = r"(?P<year>(?:19[7-9]|2\d\d)\d)"
+_NAMED_PERIOD_PATTERN: Final = (
+    rf"(?:#?(?P<day>\d\d?) )?(?P<month>{MONTH_PATTERN})(?: #?(?P<after>\d\d?))?"
     r"|q(?P<quarter>[1-4])|#(?P<half>[12]) semester"
 )
-_TO: Final = (
+_RANGE_SEPARATOR: Final = (
     r"\.\.|[–—到至]| - |\s(?:{to}|{until}|{through}|{and}|à|au|a|al|ate|até|по)\s"
     r"|(?<=[^\W\d_]{3})-(?=[^\W\d_])|(?<=\d{4})-(?=\d{4}$)|(?<=q\d)-(?=q)"
 )
 """A bare hyphen is a separator only between two values of the same kind, as in `july-september`."""
 
 
-_NEAR: Final = keyword_set("this year, last year, this quarter, last quarter, this month, last month")
+_RELATIVE_PERIODS: Final = keyword_set(
+    "this year, last year, this quarter, last quarter, this month, last month"
+)
 """Other dates never look back, so each language's vocabulary lists these phrases specifically."""
-_ALSO: Final = (
+_REWRITES: Final = (
     (r"\b(?:past|previous)\b", "last"),
     (r"^(q\d|\d\d?)[-/](\d{4})$", r"\2-\1"),
     (r"^(first|second) half(?: of)?(?= \d{4}$|$)", r"\1 half of the year"),
@@ -53,39 +55,41 @@ class ReportingPeriod:
     last: date
 
     @classmethod
-    def of_months(cls, day: date, months: int, back: int = 0) -> ReportingPeriod:
+    def containing(cls, day: date, months: int, periods_ago: int = 0) -> ReportingPeriod:
         """Return the calendar period of `months` months that contains a day, or an earlier one.
 
         Use 1 for a month, 3 for a quarter and 12 for a year. A negative `periods_ago` gives a later period.
         """
-        start = ((day.year * 12 + day.month - 1) // months - back) * months
-        return cls(_first_of(start), _first_of(start + months) - _DAY)
+        start = ((day.year * 12 + day.month - 1) // months - periods_ago) * months
+        return cls(_get_month_start(start), _get_month_start(start + months) - _DAY)
 
-    def begins(self, zone: str) -> datetime:
+    def get_start(self, timezone: str) -> datetime:
         """Return the first instant of the period in a time zone, as UTC."""
-        return local_to_utc(datetime.combine(self.first, time()), zone)
+        return local_to_utc(datetime.combine(self.first, time()), timezone)
 
-    def ends(self, zone: str) -> datetime:
+    def get_end(self, timezone: str) -> datetime:
         """Return the first instant after the period in a time zone, as UTC."""
-        return local_to_utc(datetime.combine(self.last + _DAY, time()), zone)
+        return local_to_utc(datetime.combine(self.last + _DAY, time()), timezone)
 
     def __str__(self) -> str:
         """Return the form used in payloads, URLs and the audit log, such as 2027-q3 or 2027-07-01..2027-08-15."""
         first = self.first
         names = {12: f"{first.year}", 3: f"{first.year}-q{(first.month + 2) // 3}", 1: f"{first:%Y-%m}"}
-        matches = (name for months, name in names.items() if self == ReportingPeriod.of_months(first, months))
+        matches = (
+            name for months, name in names.items() if self == ReportingPeriod.containing(first, months)
+        )
         return next(matches, f"{first}..{self.last}")
 
-    def words(self, zone: str) -> LazyText:
+    def format_label(self, timezone: str) -> LazyText:
         """Format the period for display, such as "2027" or "July to September 2027"."""
         first, last = self.first, self.last
-        if self == ReportingPeriod.of_months(first, 12):
+        if self == ReportingPeriod.containing(first, 12):
             return Text("{year}", year=str(first.year))
         if first.day > 1 or (last + _DAY).day > 1:
             return Text(
                 "{first} to {last}",
-                first=ShortDay(self.begins(zone), zone),
-                last=ShortDay(self.ends(zone) - datetime.resolution, zone),
+                first=ShortDay(self.get_start(timezone), timezone),
+                last=ShortDay(self.get_end(timezone) - datetime.resolution, timezone),
             )
         begin, end = (
             Text("{month} {year}", month=MONTH_NAMES[day.month - 1], year=str(day.year))
@@ -100,38 +104,38 @@ class ReportingPeriod:
         )
 
 
-def _first_of(month: int) -> date:
+def _get_month_start(month: int) -> date:
     """Return the first day of a month that is counted from January of year 0."""
     return date(month // 12, month % 12 + 1, 1)
 
 
-def read_period(typed: str, today: date) -> ReportingPeriod:
+def parse_reporting_period(raw: str, today: date) -> ReportingPeriod:
     """Parse a period such as `2027`, `q3`, `last quarter` or `1 july 2026 to 15 august 2027`.
 
     Raises:
         ParseError: The input is not understood, or the period ends before it begins.
     """
-    plain = compile_localized(r"^(?:{from}|{of}|{between}|{for}|{in}|{since}|за)\s+").sub("", typed.strip())
-    bounds = [bound.strip() for bound in compile_localized(_TO).split(plain)]
+    plain = compile_localized(r"^(?:{from}|{of}|{between}|{for}|{in}|{since}|за)\s+").sub("", raw.strip())
+    bounds = [bound.strip() for bound in compile_localized(_RANGE_SEPARATOR).split(plain)]
     try:
         if len(bounds) != 2:
-            period = _read_one(plain, today, today)
+            period = _parse_single_period(plain, today, today)
             return (
                 ReportingPeriod(period.first, today)
-                if compile_localized(r"{since}\s").match(typed) and period.first <= today
+                if compile_localized(r"{since}\s").match(raw) and period.first <= today
                 else period
             )
         if re.search(r"\d{4}", bounds[1]):  # `july to september 2026`
-            last = _read_one(bounds[1], today, today)
-            first = _read_one(bounds[0], today, last.last)
+            last = _parse_single_period(bounds[1], today, today)
+            first = _parse_single_period(bounds[0], today, last.last)
         else:
-            first = _read_one(bounds[0], today, today)
-            last = _read_one(
-                bounds[1], today, _first_of(first.first.year * 12 + first.first.month + 11) - _DAY
+            first = _parse_single_period(bounds[0], today, today)
+            last = _parse_single_period(
+                bounds[1], today, _get_month_start(first.first.year * 12 + first.first.month + 11) - _DAY
             )
     except ValueError:
         example = Text(
-            "I do not understand “{typed}”. Try 2027, last quarter, or july to september.", typed=typed
+            "I do not understand “{typed}”. Try 2027, last quarter, or july to september.", typed=raw
         )
         raise ParseError(example) from None
     if last.last < first.first:
@@ -139,36 +143,41 @@ def read_period(typed: str, today: date) -> ReportingPeriod:
     return ReportingPeriod(first.first, last.last)
 
 
-def _read_one(typed: str, today: date, latest: date) -> ReportingPeriod:
+def _parse_single_period(raw: str, today: date, latest: date) -> ReportingPeriod:
     """Parse a period that is not a range. Without a year, take the last one that began by `latest`.
 
     Raises:
         ValueError: The input is not understood.
     """
     # This also converts Arabic-Indic digits.
-    typed = re.sub(r"\d", lambda digit: str(int(digit[0])), typed.casefold())
+    raw = re.sub(r"\d", lambda digit: str(int(digit[0])), raw.casefold())
     translations = (
-        english for language in known() for english in vocabulary(language).english.get(typed, ())
+        english
+        for language in list_typing_languages()
+        for english in load_vocabulary(language).english.get(raw, ())
     )
-    typed = next((candidate for candidate in translations if candidate in _NEAR), typed)
-    for pattern, replacement in _ALSO:
-        typed = re.sub(pattern, replacement, typed)
-    if of_year := re.fullmatch(r"(.+?) (?:of )?(this|last) year", typed):
+    raw = next((candidate for candidate in translations if candidate in _RELATIVE_PERIODS), raw)
+    for pattern, replacement in _REWRITES:
+        raw = re.sub(pattern, replacement, raw)
+    if of_year := re.fullmatch(r"(.+?) (?:of )?(this|last) year", raw):
         with suppress(ValueError):
-            return _read_one(f"{of_year[1]} {today.year - (of_year[2] == 'last')}", today, latest)
+            return _parse_single_period(f"{of_year[1]} {today.year - (of_year[2] == 'last')}", today, latest)
     if iso := re.fullmatch(
-        rf"{_YEAR}(?:年|[-/ ]?q(?P<quarter>[1-4])|-(?P<month>\d\d?)(?:-(?P<day>\d\d?))?)?", typed
+        rf"{_YEAR_PATTERN}(?:年|[-/ ]?q(?P<quarter>[1-4])|-(?P<month>\d\d?)(?:-(?P<day>\d\d?))?)?", raw
     ):
-        return _in_year(
+        return _make_period_in_year(
             int(iso["year"]), iso["quarter"], "", int(iso["month"]) if iso["month"] else None, iso["day"]
         )
-    for language in known():
-        if phrase := terms(fold(typed), language):
+    for language in list_typing_languages():
+        if phrase := to_grammar_terms(normalize_phrase(raw), language):
             phrase = re.sub(r"\b(?:the|of) ", "", phrase)
             if relative := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
-                periods_ago, length = ("next", "this", "last").index(relative[1]) - 1, _LENGTHS[relative[3]]
-                first = ReportingPeriod.of_months(today, length, periods_ago * max(int(relative[2] or 1), 1))
-                last = ReportingPeriod.of_months(today, length, periods_ago)
+                periods_ago, length = (
+                    ("next", "this", "last").index(relative[1]) - 1,
+                    _MONTHS_PER_UNIT[relative[3]],
+                )
+                first = ReportingPeriod.containing(today, length, periods_ago * max(int(relative[2] or 1), 1))
+                last = ReportingPeriod.containing(today, length, periods_ago)
                 return ReportingPeriod(min(first.first, last.first), max(first.last, last.last))
             if relative := re.fullmatch(r"last (\d{1,3}) (day|week)", phrase):
                 return ReportingPeriod(
@@ -182,21 +191,21 @@ def _read_one(typed: str, today: date, latest: date) -> ReportingPeriod:
                 "last week": (monday - 7 * _DAY, monday - _DAY),
             }.get(phrase):
                 return ReportingPeriod(*days)
-            if named := re.fullmatch(rf"(?:{_NAMED})(?: {_YEAR})?", phrase):
+            if named := re.fullmatch(rf"(?:{_NAMED_PERIOD_PATTERN})(?: {_YEAR_PATTERN})?", phrase):
                 month = MONTHS.index(named["month"]) + 1 if named["month"] else None
                 components = named["quarter"], named["half"], month, named["day"] or named["after"]
-                period = _in_year(int(named["year"] or latest.year), *components)
+                period = _make_period_in_year(int(named["year"] or latest.year), *components)
                 return (
                     period
                     if named["year"] or period.first <= latest
-                    else _in_year(latest.year - 1, *components)
+                    else _make_period_in_year(latest.year - 1, *components)
                 )
-    raise ValueError(typed)
+    raise ValueError(raw)
 
 
-def _in_year(year: int, quarter: str, half: str, month: int | None, day: str) -> ReportingPeriod:
+def _make_period_in_year(year: int, quarter: str, half: str, month: int | None, day: str) -> ReportingPeriod:
     if month is None:
         months = 3 if quarter else 6 if half else 12
-        return ReportingPeriod.of_months(date(year, int(quarter or half or 1) * months, 1), months)
+        return ReportingPeriod.containing(date(year, int(quarter or half or 1) * months, 1), months)
     first = date(year, month, int(day or 1))
-    return ReportingPeriod(first, first) if day else ReportingPeriod.of_months(first, 1)
+    return ReportingPeriod(first, first) if day else ReportingPeriod.containing(first, 1)

@@ -10,52 +10,52 @@ from bot.dates.timezones import to_local_date
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import Link, Text
 from commands.governance.reports import views
-from commands.governance.reports.lookup import written
+from commands.governance.reports.lookup import load_report_submission
 from commands.governance.reports.rules import ReportingPeriod
 from storage import reports
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-FRESH: Final = timedelta(days=31)
+RECENT_REPORT_PERIOD: Final = timedelta(days=31)
 """How long the pinned card links to a report."""
 
 
-def to_read(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_recent_reports(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield pinned-card links to a report submitted in the last month and, in January, to last year's."""
     tx, group = context.tx, context.group
-    year = ReportingPeriod.of_months(to_local_date(context.now, group.zone), 12, back=1)
-    ended = year.ends(group.zone)
-    if sent := reports.sent(tx, group.id, context.now - FRESH, 1):
-        report = written(tx, group.id, sent[0])
+    year = ReportingPeriod.containing(to_local_date(context.now, group.timezone), 12, periods_ago=1)
+    ended = year.get_end(group.timezone)
+    if sent := reports.list_submitted_reports(tx, group.id, context.now - RECENT_REPORT_PERIOD, 1):
+        report = load_report_submission(tx, group.id, sent[0])
         yield SummaryItem(
-            report.at,
-            report.period.words(group.zone),
-            (views.read(group, report.period, Text("Read report")),),
+            report.submitted_at,
+            report.period.format_label(group.timezone),
+            (views.make_report_button(group, report.period, Text("Read report")),),
         )
         if report.period == year:
             return
-    if context.now < ended + FRESH and _was_there(context, ended):
+    if context.now < ended + RECENT_REPORT_PERIOD and _existed_before(context, ended):
         label = Text("Read {year}", year=str(year))
-        yield SummaryItem(ended, label, (views.read(group, year, label),))
+        yield SummaryItem(ended, label, (views.make_report_button(group, year, label),))
 
 
-def _was_there(context: SummaryContext[UnitOfWork], at: datetime) -> bool:
-    return groups.get_row(context.tx, context.group.id).created_at < at
+def _existed_before(context: SummaryContext[UnitOfWork], moment: datetime) -> bool:
+    return groups.get_group_row(context.tx, context.group.id).created_at < moment
 
 
-def last_year(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_annual_report_link(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a link to last year's report for the first weekly digest of a year.
 
     This serves members who see no pinned card. A private group has no public page, so each reader gets a
     personal link.
     """
     group, web = context.group, context.registry.web
-    year = ReportingPeriod.of_months(to_local_date(context.now, group.zone), 12, back=1)
-    ended, label = year.ends(group.zone), Text("Read {year}", year=str(year))
-    if web is None or context.since >= ended or not _was_there(context, ended):
+    year = ReportingPeriod.containing(to_local_date(context.now, group.timezone), 12, periods_ago=1)
+    ended, label = year.get_end(group.timezone), Text("Read {year}", year=str(year))
+    if web is None or context.since >= ended or not _existed_before(context, ended):
         return
     if group.public_from is not None and group.public_from < ended:
-        link = Link(label, f"{web.url}/{group.address}/{year}")
+        link = Link(label, f"{web.url}/{group.slug}/{year}")
         yield SummaryItem(ended, Text("{link}", link=link), label=Text("Report"))
     else:
-        yield SummaryItem(ended, label, label=Text("Report"), short=str(year))
+        yield SummaryItem(ended, label, label=Text("Report"), short_id=str(year))

@@ -1,100 +1,77 @@
 """Opening polls on behalf of other features."""
 
 from __future__ import annotations
+
 import json
 import re
-from collections.abc import Iterable
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from datetime import date
-from datetime import datetime
-from datetime import timedelta
+from datetime import date, datetime, timedelta
 from fractions import Fraction
 from string import ascii_uppercase
 from typing import Final
+
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.i18n import Text
 from bot.models.charters import PollPolicy
 from bot.models.interactions import Reply
-from commands.polls.commands import ConsensusCall
-from commands.polls.commands import Open
+from commands.polls.commands import OpenCall, OpenPoll
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.handlers.details import count_eligible
-from commands.polls.handlers.opening import consensus_calls
-from commands.polls.handlers.opening import group_rules
-from commands.polls.handlers.opening.charter_limits import bounds_of
-from commands.polls.handlers.opening.create import must_be_new
-from commands.polls.handlers.opening.create import open_for
-from commands.polls.handlers.opening.create import rules_of_calls
-from commands.polls.handlers.opening.editing import keep_open_for_edit
-from commands.polls.handlers.opening.editing import leave_time
-from commands.polls.handlers.opening.editing import reword_part
-from commands.polls.handlers.opening.quotas import must_have_poll_left
-from commands.polls.handlers.opening.quotas import require_daily_quota
-from commands.polls.handlers.opening.validation import Draft
-from commands.polls.handlers.opening.validation import draft
-from commands.polls.models import CARD
-from commands.polls.models import ConsequenceDue
-from commands.polls.models import PollReopened
-from commands.polls.permissions import may_amend
-from commands.polls.permissions import require_open
-from commands.polls.rules.methods import BallotType
-from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.options import BadOptions
-from commands.polls.rules.options import check_options
-from commands.polls.rules.poll_rules import PollRules
-from commands.polls.rules.poll_rules import TallyMethod
-from commands.polls.rules.poll_rules import load_rules
-from commands.polls.rules.scores import LEVELS
-from commands.polls.rules.scores import parse_scores
-from commands.polls.rules.time_slots import is_day
-from commands.polls.rules.time_slots import moment
-from commands.polls.rules.time_slots import stamp_of
+from commands.polls.handlers.opening import consensus_calls, group_rules
+from commands.polls.handlers.opening.charter_limits import get_charter_limits
+from commands.polls.handlers.opening.create import get_consensus_rules, open_draft, require_not_duplicate
+from commands.polls.handlers.opening.editing import extend_for_edit, require_time_to_read, reword_item
+from commands.polls.handlers.opening.quotas import require_daily_quota, require_poll_quota
+from commands.polls.handlers.opening.validation import PollDraft, make_poll_draft
+from commands.polls.models import CARD_MESSAGE, BindingPollEnded, PollReopened
+from commands.polls.permissions import require_can_reword, require_open
+from commands.polls.rules.methods import BallotType, VotingMethod
+from commands.polls.rules.options import InvalidOptionsError, validate_options
+from commands.polls.rules.poll_rules import PollRules, TallyMethod, load_rules
+from commands.polls.rules.scores import RATING_SCALES, parse_scores
+from commands.polls.rules.time_slots import format_slot, is_all_day_slot, parse_slot
 from commands.polls.rules.verdict import ResultReason
 from commands.polls.views import card
 from storage.charters import charters
 from storage.engine import outbox
 from storage.members import voter_history
-from storage.polls import ballots
-from storage.polls import personnel
-from storage.polls import polls
-from storage.polls.polls import Poll
-from storage.polls.polls import PollBase
-from storage.polls.states import ChangeKind
-from storage.polls.states import PollStatus
+from storage.polls import ballots, personnel, polls
+from storage.polls.polls import Poll, PollBase
+from storage.polls.states import PollChangeKind, PollStatus
 from storage.session import UnitOfWork
 
 __all__ = [
-    "MOST_RANKED",
-    "ConsequenceDue",
+    "MAX_RANKED_OPTIONS",
+    "BindingPollEnded",
     "PollReopened",
-    "ask_for_names",
-    "call_agreed",
-    "call_for",
-    "find_time",
-    "found_time",
+    "extend_for_edit",
+    "find_agreed_time",
+    "get_min_poll_duration",
     "group_rules",
-    "keep_open_for_edit",
-    "leave_time",
-    "may_amend",
-    "must_have_poll_left",
+    "open_availability_poll",
     "open_binding_poll",
+    "open_call_with_purpose",
+    "open_meeting_agreement",
+    "open_nominations",
     "open_office_vote",
-    "refresh_card",
+    "refresh_poll_card",
+    "require_can_reword",
     "require_daily_quota",
     "require_open",
-    "reword_part",
-    "shortest",
+    "require_poll_quota",
+    "require_time_to_read",
+    "reword_item",
     "was_undone",
 ]
 
 
-MOST_RANKED: Final = 25
+MAX_RANKED_OPTIONS: Final = 25
 """The maximum number of options in a ranking, which is the size of a Discord menu."""
-MOST_VOTES: Final = 100_000
-CAN: Final = LEVELS[VotingMethod.AVAILABILITY].index("yes")
+_MAX_VOTES_READ: Final = 100_000
+_AVAILABLE_SCORE: Final = RATING_SCALES[VotingMethod.AVAILABILITY].index("yes")
 
 
 def open_binding_poll(
@@ -106,8 +83,8 @@ def open_binding_poll(
     text: str = "",
     kind: str = "",
     ranking: Sequence[str] = (),
-    lasts: timedelta | None = None,
-    needs_half: bool = False,
+    duration: timedelta | None = None,
+    needs_half_turnout: bool = False,
 ) -> Poll:
     """Open a poll whose result a feature carries out, with the caller as its proposer.
 
@@ -131,15 +108,19 @@ def open_binding_poll(
     Raises:
         CommandError: The charter or the roll does not allow the poll. Nothing has been written.
     """
-    policy = bounds_of(ctx.tx, ctx.group.id, kind, []).terms
-    command = Open(
-        question=question, text=text, kind=kind, secret=False, closes=_find_close(ctx, policy, lasts)
+    policy = get_charter_limits(ctx.tx, ctx.group.id, kind, []).policy
+    command = OpenPoll(
+        question=question, text=text, kind=kind, secret=False, closes=_find_deadline(ctx, policy, duration)
     )
-    prepared = draft(ctx, _as_ranking(command, policy, ranking, 1) if ranking else command, decides=True)
+    prepared = make_poll_draft(
+        ctx, _make_ranked(command, policy, ranking, 1) if ranking else command, has_purpose=True
+    )
     rules = load_rules(prepared.poll.rules)
-    if needs_half:
+    if needs_half_turnout:
         rules = replace(rules, quorum=max(rules.quorum, Fraction(1, 2)))
-    return _open(ctx, prepared, rules, purpose=purpose, subject=subject, needs_half=needs_half)
+    return _open_with_purpose(
+        ctx, prepared, rules, purpose=purpose, subject=subject, needs_half_turnout=needs_half_turnout
+    )
 
 
 def open_office_vote(
@@ -148,13 +129,13 @@ def open_office_vote(
     *,
     purpose: str,
     subject: str,
-    people: Sequence[int],
+    participants: Sequence[int],
     names: Sequence[str] = (),
     seats: int = 1,
-    limits: Iterable[tuple[Sequence[int], int]] = (),
+    seat_limits: Iterable[tuple[Sequence[int], int]] = (),
     nominations: PollBase | None = None,
-    lasts: timedelta | None = None,
-    needs_half: bool = False,
+    duration: timedelta | None = None,
+    needs_half_turnout: bool = False,
 ) -> Poll:
     """Open an election or a recall, as a binding poll with the roll of `make_office_roll`.
 
@@ -186,65 +167,74 @@ def open_office_vote(
         if nominations
         else charters.find_in_force_at(ctx.tx, ctx.group.id, ctx.now - voter_history.RECORD_PERIOD)
     )
-    policy = bounds_of(ctx.tx, ctx.group.id, "", [], charter).terms
+    policy = get_charter_limits(ctx.tx, ctx.group.id, "", [], charter).policy
     is_ranked, audit_question = len(names) > seats, "" if names else question
-    command = Open(
-        question=personnel.with_names(ctx.tx, ctx.group.id, audit_question) or question,
+    command = OpenPoll(
+        question=personnel.fill_in_names(ctx.tx, ctx.group.id, audit_question) or question,
         method=VotingMethod.VOTE,
         secret=policy.visibility in ("", "secret")
         and not policy.cap
         and (is_ranked or not policy.group_threshold),
-        closes=_find_close(ctx, policy, lasts),
+        closes=_find_deadline(ctx, policy, duration),
     )
     if is_ranked:
-        command = _as_ranking(command, policy, _as_answers(names), seats)
-    prepared = draft(ctx, command, decides=True, charter=charter, for_office=True)
+        command = _make_ranked(command, policy, _make_candidate_options(names), seats)
+    prepared = make_poll_draft(ctx, command, has_purpose=True, charter=charter, for_office=True)
     limit_texts = (
-        f"{'+'.join(str(index + 1) for index in indexes)}:{max_seats}" for indexes, max_seats in limits
+        f"{'+'.join(str(index + 1) for index in indexes)}:{max_seats}" for indexes, max_seats in seat_limits
     )
     rules = replace(load_rules(prepared.poll.rules), limits=" ".join(limit_texts), unanswered=False)
     poll = prepared.poll.model_copy(
-        update={"participant_numbers": " ".join(map(str, people)), "audit_question": audit_question}
+        update={"participant_numbers": " ".join(map(str, participants)), "audit_question": audit_question}
     )
     if names and not is_ranked:
         rules = replace(rules, method=VotingMethod.APPROVAL, confirms=True)
-        poll = poll.model_copy(update={"method": rules.method.value, "options": tuple(_as_answers(names))})
-    return _open(
-        ctx, replace(prepared, poll=poll), rules, purpose=purpose, subject=subject, needs_half=needs_half
+        poll = poll.model_copy(
+            update={"method": rules.method.value, "options": tuple(_make_candidate_options(names))}
+        )
+    return _open_with_purpose(
+        ctx,
+        replace(prepared, poll=poll),
+        rules,
+        purpose=purpose,
+        subject=subject,
+        needs_half_turnout=needs_half_turnout,
     )
 
 
-def _find_close(
-    ctx: CommandContext[UnitOfWork], terms: PollPolicy, lasts: timedelta | None
+def _find_deadline(
+    ctx: CommandContext[UnitOfWork], policy: PollPolicy, duration: timedelta | None
 ) -> datetime | None:
-    return None if lasts is None else ctx.now + max(lasts, terms.minimum or lasts)
+    return None if duration is None else ctx.now + max(duration, policy.minimum or duration)
 
 
-def _as_ranking(ask: Open, terms: PollPolicy, options: Sequence[str], seats: int) -> Open:
-    if len(options) > MOST_RANKED:
-        raise CommandError(Text("A ranking has room for {most}.", most=MOST_RANKED))
-    uses_charter_method = terms.counting == TallyMethod.SCOTTISH_STV or (
-        seats == 1 and terms.counting == TallyMethod.IRV
+def _make_ranked(command: OpenPoll, policy: PollPolicy, options: Sequence[str], seats: int) -> OpenPoll:
+    if len(options) > MAX_RANKED_OPTIONS:
+        raise CommandError(Text("A ranking has room for {most}.", most=MAX_RANKED_OPTIONS))
+    uses_charter_method = policy.counting == TallyMethod.SCOTTISH_STV or (
+        seats == 1 and policy.counting == TallyMethod.IRV
     )
-    tally_method = TallyMethod(terms.counting) if uses_charter_method else TallyMethod.SCHULZE
-    return replace(ask, options=tuple(options), method=VotingMethod.RANKED, rule=tally_method, seats=seats)
+    tally_method = TallyMethod(policy.counting) if uses_charter_method else TallyMethod.SCHULZE
+    return replace(
+        command, options=tuple(options), method=VotingMethod.RANKED, rule=tally_method, seats=seats
+    )
 
 
-def _open(
+def _open_with_purpose(
     ctx: CommandContext[UnitOfWork],
-    ready: Draft,
+    prepared: PollDraft,
     rules: PollRules,
     *,
     purpose: str,
     subject: str,
-    needs_half: bool,
+    needs_half_turnout: bool,
 ) -> Poll:
-    values = {"purpose": purpose, "subject": subject, "needs_half_turnout": needs_half}
-    poll = ready.poll.model_copy(update={**values, "rules": json.dumps(rules.to_json())})
-    return open_for(ctx, replace(ready, poll=poll))
+    values = {"purpose": purpose, "subject": subject, "needs_half_turnout": needs_half_turnout}
+    poll = prepared.poll.model_copy(update={**values, "rules": json.dumps(rules.to_json())})
+    return open_draft(ctx, replace(prepared, poll=poll))
 
 
-def shortest(tx: UnitOfWork, group_id: int, like: PollBase | None = None) -> timedelta:
+def get_min_poll_duration(tx: UnitOfWork, group_id: int, poll: PollBase | None = None) -> timedelta:
     """Return the minimum time for which the charter keeps a poll open.
 
     Args:
@@ -255,12 +245,12 @@ def shortest(tx: UnitOfWork, group_id: int, like: PollBase | None = None) -> tim
     Returns:
         The duration, which is zero if the charter sets no minimum.
     """
-    charter = charters.get_for_poll(tx, like.id) if like else None
-    return bounds_of(tx, group_id, "", [], charter).terms.minimum or timedelta()
+    charter = charters.get_for_poll(tx, poll.id) if poll else None
+    return get_charter_limits(tx, group_id, "", [], charter).policy.minimum or timedelta()
 
 
-def ask_for_names(
-    ctx: CommandContext[UnitOfWork], question: str, closes: datetime, *, purpose: str, subject: str
+def open_nominations(
+    ctx: CommandContext[UnitOfWork], question: str, closes_at: datetime, *, purpose: str, subject: str
 ) -> Poll:
     """Open a call for nominations, in which nobody votes. `BindingPollEnded` is emitted when it ends.
 
@@ -277,33 +267,35 @@ def ask_for_names(
     Raises:
         CommandError: The deadline is invalid, or the charter does not allow the call.
     """
-    prepared = draft(ctx, Open(question=question, method=VotingMethod.NAMES, closes=closes), decides=True)
+    prepared = make_poll_draft(
+        ctx, OpenPoll(question=question, method=VotingMethod.NOMINATIONS, closes=closes_at), has_purpose=True
+    )
     poll = prepared.poll.model_copy(update={"purpose": purpose, "subject": subject, "binding": False})
-    return open_for(ctx, replace(prepared, poll=poll))
+    return open_draft(ctx, replace(prepared, poll=poll))
 
 
-def _as_answers(names: Sequence[str]) -> list[str]:
+def _make_candidate_options(names: Sequence[str]) -> list[str]:
     """Turn candidates' names into options.
 
     People choose their own names. If one could be mistaken for a number, a ranking or another name, every
     name gets a letter.
     """
     try:
-        check_options(names, BallotType.RANKING)
-    except BadOptions:
+        validate_options(names, BallotType.RANKING)
+    except InvalidOptionsError:
         plain = (re.sub("[|>=]", " ", name).strip() for name in names)
         return [f"{name} ({letter})" for name, letter in zip(plain, ascii_uppercase, strict=False)]
     return [*names]
 
 
-def refresh_card(tx: UnitOfWork, poll: PollBase) -> None:
+def refresh_poll_card(tx: UnitOfWork, poll: PollBase) -> None:
     """Queue an update of a poll's card in every channel that has it.
 
     Args:
         tx: The unit of work.
         poll: The poll whose card is out of date.
     """
-    outbox.refresh_cards(tx, CARD, poll.key)
+    outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
 
 
 def was_undone(tx: UnitOfWork, poll: PollBase) -> bool:
@@ -314,11 +306,11 @@ def was_undone(tx: UnitOfWork, poll: PollBase) -> bool:
         poll: The poll, in any state.
     """
     changes = polls.list_changes(tx, poll.id)
-    return poll.state == PollStatus.WITHDRAWN and bool(changes) and changes[-1].kind == ChangeKind.UNDONE
+    return poll.state == PollStatus.WITHDRAWN and bool(changes) and changes[-1].kind == PollChangeKind.UNDONE
 
 
-def call_for(
-    ctx: CommandContext[UnitOfWork], proposal: str, lasts: timedelta, *, purpose: str, subject: str
+def open_call_with_purpose(
+    ctx: CommandContext[UnitOfWork], proposal: str, duration: timedelta, *, purpose: str, subject: str
 ) -> Reply:
     """Open a call for consensus whose result a feature carries out, as with `open_binding_poll`.
 
@@ -337,30 +329,34 @@ def call_for(
     Raises:
         CommandError: The proposer's quota is used up, or the charter or the roll does not allow the call.
     """
-    must_have_poll_left(ctx)
-    closes_at = ctx.now + max(lasts, shortest(ctx.tx, ctx.group.id))
-    prepared = draft(ctx, Open(question=proposal, method=rules_of_calls(ctx).method, closes=closes_at))
+    require_poll_quota(ctx)
+    closes_at = ctx.now + max(duration, get_min_poll_duration(ctx.tx, ctx.group.id))
+    prepared = make_poll_draft(
+        ctx, OpenPoll(question=proposal, method=get_consensus_rules(ctx).method, closes=closes_at)
+    )
     rules = json.dumps(replace(load_rules(prepared.poll.rules), declared=False).to_json())
     poll = prepared.poll.model_copy(update={"purpose": purpose, "subject": subject, "rules": rules})
-    poll = open_for(ctx, replace(prepared, poll=poll))
-    return Reply(card.posted(poll, count_eligible(poll)))
+    poll = open_draft(ctx, replace(prepared, poll=poll))
+    return Reply(card.render_poll_posted(poll, count_eligible(poll)))
 
 
 @frozen
-class FoundTime:
+class AgreedMeetingTime:
     """The time that an availability poll selected."""
 
-    at: datetime
-    people: tuple[int, ...]
+    starts_at: datetime
+    participants: tuple[int, ...]
     """The participants who said that they are available then."""
     question: str
-    opener: int
+    proposer: int
     """The participant who opened the poll."""
-    is_day: bool
+    is_all_day: bool
     """Whether the options were whole days, in which case `starts_at` is noon UTC."""
 
 
-def find_time(ctx: CommandContext[UnitOfWork], question: str, times: Sequence[date]) -> tuple[str, Reply]:
+def open_availability_poll(
+    ctx: CommandContext[UnitOfWork], question: str, times: Sequence[date]
+) -> tuple[str, Reply]:
     """Open a poll that finds a time for a meeting.
 
     Args:
@@ -374,15 +370,17 @@ def find_time(ctx: CommandContext[UnitOfWork], question: str, times: Sequence[da
     Raises:
         CommandError: The proposer's quota is used up, the times are invalid, or the same poll is already open.
     """
-    must_have_poll_left(ctx)
-    options = tuple(map(stamp_of, times))
-    prepared = draft(ctx, Open(question=question, options=options, method=VotingMethod.AVAILABILITY))
-    must_be_new(ctx.tx, prepared.poll, again=False)
-    poll = open_for(ctx, prepared)
-    return poll.key, Reply(card.posted(poll, count_eligible(poll)))
+    require_poll_quota(ctx)
+    options = tuple(map(format_slot, times))
+    prepared = make_poll_draft(
+        ctx, OpenPoll(question=question, options=options, method=VotingMethod.AVAILABILITY)
+    )
+    require_not_duplicate(ctx.tx, prepared.poll, can_override=False)
+    poll = open_draft(ctx, prepared)
+    return poll.key, Reply(card.render_poll_posted(poll, count_eligible(poll)))
 
 
-def found_time(tx: UnitOfWork, poll_key: str) -> FoundTime | None:
+def find_agreed_time(tx: UnitOfWork, poll_key: str) -> AgreedMeetingTime | None:
     """Return the time that an availability poll selected.
 
     Args:
@@ -396,18 +394,24 @@ def found_time(tx: UnitOfWork, poll_key: str) -> FoundTime | None:
     if poll is None or poll.method != VotingMethod.AVAILABILITY or not poll.result:
         return None
     result = get_outcome(tx, poll).result
-    if result is None or result.verdict.case is not ResultReason.TIME or not result.verdict.answers:
+    if result is None or result.verdict.case is not ResultReason.MEETING_TIME or not result.verdict.answers:
         return None
     ((pick, _),) = result.verdict.answers
-    votes = ballots.named_votes(tx, poll.id, 0, MOST_VOTES)
+    votes = ballots.list_named_votes(tx, poll.id, 0, _MAX_VOTES_READ)
     available = (
-        vote.number for vote in votes if parse_scores(VotingMethod.AVAILABILITY, vote.choice).get(pick) == CAN
+        vote.number
+        for vote in votes
+        if parse_scores(VotingMethod.AVAILABILITY, vote.choice).get(pick) == _AVAILABLE_SCORE
     )
     slot = poll.options[int(pick[1:]) - 1]
-    return FoundTime(moment(slot), tuple(available), poll.question, poll.opener, is_day(slot))
+    return AgreedMeetingTime(
+        parse_slot(slot), tuple(available), poll.question, poll.proposer, is_all_day_slot(slot)
+    )
 
 
-def call_agreed(ctx: CommandContext[UnitOfWork], proposal: str, meeting: str, *, again: bool) -> Reply:
+def open_meeting_agreement(
+    ctx: CommandContext[UnitOfWork], proposal: str, meeting_short_id: str, *, allow_duplicate: bool
+) -> Reply:
     """Open a call for consensus on what a meeting agreed, so that absent members can object.
 
     Args:
@@ -422,4 +426,6 @@ def call_agreed(ctx: CommandContext[UnitOfWork], proposal: str, meeting: str, *,
     Raises:
         CommandError: The call cannot be opened, for example because it is a duplicate or the quota is used up.
     """
-    return consensus_calls.ask(ctx, ConsensusCall(question=proposal, again=again), agreed_in=meeting)
+    return consensus_calls.open_call(
+        ctx, OpenCall(question=proposal, again=allow_duplicate), meeting_short_id=meeting_short_id
+    )

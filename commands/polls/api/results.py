@@ -3,32 +3,32 @@
 from __future__ import annotations
 
 from commands.polls.handlers.closing import determination
-from commands.polls.handlers.closing.announcing import announce_again
-from commands.polls.handlers.closing.meeting_agreements import unopposed
+from commands.polls.handlers.closing.announcing import announce_changed_outcome
+from commands.polls.handlers.closing.meeting_agreements import find_unopposed_evidence
 from commands.polls.handlers.closing.outcome import get_outcome
-from commands.polls.handlers.show import page_of
+from commands.polls.handlers.show import render_poll_page
 from commands.polls.models import PollOutcome
-from commands.polls.public_comment.lookup import answer_buttons
+from commands.polls.public_comment.lookup import make_respond_buttons
 from commands.polls.rules import item_lists
-from commands.polls.rules.consensus_levels import meaning
-from commands.polls.rules.secrecy import how_many_joined
-from commands.polls.summaries.minutes import minutes_line
-from commands.polls.views.consensus_levels import called, outcome_name
-from commands.polls.views.status import declarer_name
+from commands.polls.rules.consensus_levels import is_adopting_designation
+from commands.polls.rules.secrecy import count_groups_to_merge
+from commands.polls.summaries.minutes import make_outcome_minutes_line
+from commands.polls.views.consensus_levels import format_consensus_level, get_level_translations
+from commands.polls.views.status import format_determiner_name
 
 __all__ = [
     "PollOutcome",
-    "announce_again",
-    "answer_buttons",
-    "called",
-    "declarer_name",
+    "announce_changed_outcome",
+    "count_groups_to_merge",
     "determination",
+    "find_unopposed_evidence",
+    "format_consensus_level",
+    "format_determiner_name",
+    "get_level_translations",
     "get_outcome",
-    "how_many_joined",
+    "is_adopting_designation",
     "item_lists",
-    "meaning",
-    "minutes_line",
-    "outcome_name",
-    "page_of",
-    "unopposed",
+    "make_outcome_minutes_line",
+    "make_respond_buttons",
+    "render_poll_page",
 ]

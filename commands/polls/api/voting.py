@@ -6,53 +6,53 @@ from bot.blocks import Button
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Text
 from commands.polls.handlers.details import get_rules
-from commands.polls.handlers.opening.editing import put_off
-from commands.polls.handlers.voting.eligibility import return_own_place
-from commands.polls.handlers.voting.text_version import is_current, languages
+from commands.polls.handlers.opening.editing import postpone_for_objection
+from commands.polls.handlers.voting.eligibility import reclaim_own_vote
+from commands.polls.handlers.voting.text_version import is_current_text, list_reading_languages
 from commands.polls.handlers.voting.vote import remove_vote, store_vote
-from commands.polls.models import CommentMailed, VoteChanged
+from commands.polls.models import ListCommentReceived, VoteChanged
 from commands.polls.public_comment import guests
 from commands.polls.rules.ballots import list_choices
-from commands.polls.rules.email_votes import read_written, written_choices
+from commands.polls.rules.email_votes import list_email_choices, parse_email_vote
 from commands.polls.rules.methods import NO, OBJECT, VotingMethod
-from commands.polls.rules.options import own_answers
+from commands.polls.rules.options import list_custom_options
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.views import labels
-from commands.polls.views.items import part_label
-from commands.polls.views.labels import ask_members, author
+from commands.polls.views.items import format_item_label
+from commands.polls.views.labels import format_objection_author, make_ask_members_button
 from commands.polls.views.labels import make_poll_button as poll_button
 from storage.polls import polls
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus, Visibility
+from storage.polls.states import PollStatus, VoteVisibility
 from storage.session import UnitOfWork
 
 __all__ = [
-    "CommentMailed",
+    "ListCommentReceived",
     "VoteChanged",
-    "answer_words",
-    "answers_by_mail",
-    "ask_members",
-    "author",
-    "can_object",
     "cast_objection",
-    "counts_as_no",
+    "does_objection_count_as_no",
+    "format_email_choice",
+    "format_item_label",
+    "format_objection_author",
     "guests",
     "has_objected",
-    "is_current",
-    "own_answers",
-    "part_label",
+    "is_current_text",
+    "is_objection_a_vote",
+    "list_custom_options",
+    "list_email_vote_choices",
+    "make_ask_members_button",
+    "parse_email_reply",
     "poll_button",
-    "put_off",
-    "read_mail",
-    "return_own_place",
-    "stop_objecting",
+    "postpone_for_objection",
+    "reclaim_own_vote",
+    "withdraw_objection_vote",
 ]
 
 
 # Votes by email
 
 
-def answers_by_mail(poll: Poll) -> tuple[str, ...]:
+def list_email_vote_choices(poll: Poll) -> tuple[str, ...]:
     """List the choices that can be cast by replying to an email.
 
     Args:
@@ -61,10 +61,12 @@ def answers_by_mail(poll: Poll) -> tuple[str, ...]:
     Returns:
         The choices in stored form. Empty if the ballot needs the web page, as a secret one does.
     """
-    return () if poll.visibility == Visibility.SECRET else written_choices(get_rules(poll), poll.options)
+    return (
+        () if poll.visibility == VoteVisibility.SECRET else list_email_choices(get_rules(poll), poll.options)
+    )
 
 
-def read_mail(poll: Poll, text: str) -> tuple[str, str] | None:
+def parse_email_reply(poll: Poll, text: str) -> tuple[str, str] | None:
     """Parse a vote from the text of an email.
 
     Args:
@@ -74,10 +76,10 @@ def read_mail(poll: Poll, text: str) -> tuple[str, str] | None:
     Returns:
         The choice in stored form and the reason, or None unless the text is unmistakably a vote.
     """
-    return read_written(get_rules(poll), poll.options, text)
+    return parse_email_vote(get_rules(poll), poll.options, text)
 
 
-def answer_words(poll: Poll, choice: str) -> LazyText:
+def format_email_choice(poll: Poll, choice: str) -> LazyText:
     """Format a choice as a voter would write it in an email.
 
     Args:
@@ -97,13 +99,13 @@ def answer_words(poll: Poll, choice: str) -> LazyText:
 # Objections
 
 
-def can_object(poll: Poll) -> bool:
+def is_objection_a_vote(poll: Poll) -> bool:
     """Return whether a poll's method offers "object" as a choice, so that an objection is also a vote.
 
     Args:
         poll: The poll.
     """
-    return OBJECT in VotingMethod(poll.method).traits.answers
+    return OBJECT in VotingMethod(poll.method).traits.choices
 
 
 def has_objected(poll: Poll) -> bool:
@@ -112,10 +114,15 @@ def has_objected(poll: Poll) -> bool:
     Args:
         poll: The poll, loaded with the caller's roll entry.
     """
-    return poll.voted and poll.place is not None and poll.place.choice == OBJECT and not poll.place.entered_by
+    return (
+        poll.has_voted
+        and poll.voter is not None
+        and poll.voter.choice == OBJECT
+        and not poll.voter.entered_by
+    )
 
 
-def counts_as_no(poll: Poll) -> bool:
+def does_objection_count_as_no(poll: Poll) -> bool:
     """Return whether the caller's objection would count as a vote against.
 
     It does if the poll offers "no", is not secret, and the caller has not voted.
@@ -123,8 +130,8 @@ def counts_as_no(poll: Poll) -> bool:
     Args:
         poll: The poll, loaded with the caller's roll entry.
     """
-    choices = VotingMethod(poll.method).traits.answers
-    return NO in choices and not poll.voted and poll.visibility != Visibility.SECRET
+    choices = VotingMethod(poll.method).traits.choices
+    return NO in choices and not poll.has_voted and poll.visibility != VoteVisibility.SECRET
 
 
 def cast_objection(ctx: CommandContext[UnitOfWork], poll: Poll, reason: str) -> None:
@@ -135,11 +142,11 @@ def cast_objection(ctx: CommandContext[UnitOfWork], poll: Poll, reason: str) -> 
         poll: An open poll, loaded with the caller's roll entry. The caller must be on the roll.
         reason: The reason for the objection.
     """
-    assert poll.place is not None, "only eligible voters can object"
-    store_vote(ctx, poll, poll.place, OBJECT, reason, languages(ctx))
+    assert poll.voter is not None, "only eligible voters can object"
+    store_vote(ctx, poll, poll.voter, OBJECT, reason, list_reading_languages(ctx))
 
 
-def stop_objecting(ctx: CommandContext[UnitOfWork], poll_key: str) -> tuple[Button, ...]:
+def withdraw_objection_vote(ctx: CommandContext[UnitOfWork], poll_key: str) -> tuple[Button, ...]:
     """Remove the caller's vote if it is "object", because they no longer object.
 
     Args:
@@ -149,19 +156,19 @@ def stop_objecting(ctx: CommandContext[UnitOfWork], poll_key: str) -> tuple[Butt
     Returns:
         Buttons for voting again. Empty if the poll is not open, or the caller cannot vote or has cast another vote.
     """
-    poll = polls.find_in_any_group(ctx.tx, poll_key, ctx.person.id)
+    poll = polls.find_in_any_group(ctx.tx, poll_key, ctx.person_id.id)
     assert poll is not None, "a poll is never deleted"
-    voter = poll.place
+    voter = poll.voter
     if voter is None or poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
         return ()
     if voter.choice == OBJECT:
         remove_vote(ctx, poll, voter, "ballot.withdrawn")
-    elif poll.voted:
+    elif poll.has_voted:
         return ()
-    opposing_choices = {OBJECT, NO}.intersection(VotingMethod(poll.method).traits.answers)
+    opposing_choices = {OBJECT, NO}.intersection(VotingMethod(poll.method).traits.choices)
     choices = list_choices(load_rules(poll.rules)) if opposing_choices else ()
     return tuple(
-        labels.vote_button(poll, labels.format_button_label(poll.options, choice), choice=choice)
+        labels.make_vote_button(poll, labels.format_button_label(poll.options, choice), choice=choice)
         for choice in choices
         if choice != OBJECT
     )

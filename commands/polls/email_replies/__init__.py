@@ -11,11 +11,11 @@ feature = Feature[UnitOfWork](
     name="letter",
     description=Text("answers by e-mail"),
     commands=(
-        Handler(commands.ShowText, handlers.show_text),
-        Handler(commands.Answer, handlers.answer),
-        Handler(commands.Comment, handlers.comment),
-        Handler(commands.Exposed, handlers.exposed),
-        Handler(commands.Post, handlers.post, customize_form=handlers.post_window),
+        Handler(commands.ShowEmailText, handlers.show_email_text),
+        Handler(commands.ReceiveReply, handlers.receive_reply),
+        Handler(commands.ReceiveListComment, handlers.receive_list_comment),
+        Handler(commands.RevokeExposedEmail, handlers.revoke_exposed_email),
+        Handler(commands.SubmitReply, handlers.submit_reply, customize_form=handlers.customize_reply_form),
     ),
-    messages=(MessageType(notifications.ANSWER, notifications.promised_answer),),
+    messages=(MessageType(notifications.RESPONSE_MESSAGE, notifications.render_queued_response),),
 )

@@ -5,17 +5,17 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Annotated
 
-from bot.framework.buttons import LETTER_ANSWER, LETTER_COMMENT, LETTER_EXPOSED, LETTER_TEXT
+from bot.framework.buttons import EMAIL_COMMENT_PATH, EMAIL_EXPOSED_PATH, EMAIL_REPLY_PATH, EMAIL_TEXT_PATH
 from bot.framework.commands import Command, FormSpec, Permission, Scope
 from bot.framework.params import BoolParam, ChoiceParam, EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
 from storage.polls.polls import Poll
 
-TEXT = 2000
+MAX_REPLY_LENGTH = 2000
 """The characters of a reply that are read, which is also the limit for an objection."""
 
 
-class Way(StrEnum):
+class SubmissionType(StrEnum):
     """What the text of a reply is submitted as."""
 
     VOTE = "vote"
@@ -23,8 +23,8 @@ class Way(StrEnum):
     OBJECTION = "objection"
 
 
-class ShowText(Command):
-    path = LETTER_TEXT
+class ShowEmailText(Command):
+    path = EMAIL_TEXT_PATH
     description = Text("Show what an e-mail says of a poll")
     permission = Permission.ANYONE
     read_only = True
@@ -37,21 +37,23 @@ class ShowText(Command):
     read: Annotated[str, TextParam(description=Text("which text you have read"), hidden=True)] = ""
 
 
-class OfLetter(Command):
+class InboundEmailCommand(Command):
     """Base class of the commands that only the email adapter can run, about an email that the bot sent."""
 
-    permission = Permission.PLACE
+    permission = Permission.PLATFORM
     scope = Scope.NONE
 
     letter: Annotated[str, TextParam(description=Text("the mark of our e-mail"))]
 
 
-class Answer(OfLetter):
-    path = LETTER_ANSWER
+class ReceiveReply(InboundEmailCommand):
+    path = EMAIL_REPLY_PATH
     description = Text("Take an answer to an e-mail")
 
     message: Annotated[str, TextParam(description=Text("its Message-ID"), max_length=500)]
-    text: Annotated[str, LongTextParam(description=Text("what was written"), max_length=TEXT)] = ""
+    text: Annotated[str, LongTextParam(description=Text("what was written"), max_length=MAX_REPLY_LENGTH)] = (
+        ""
+    )
     sender: Annotated[str, TextParam(description=Text("another address from which it came"))] = ""
     files: Annotated[bool, BoolParam(description=Text("whether something is attached"))] = False
     indirect: Annotated[
@@ -59,21 +61,21 @@ class Answer(OfLetter):
     ] = False
 
 
-class Comment(OfLetter):
-    path = LETTER_COMMENT
+class ReceiveListComment(InboundEmailCommand):
+    path = EMAIL_COMMENT_PATH
     description = Text("Take an answer on a mailing list as a comment")
 
-    text: Annotated[str, LongTextParam(description=Text("what was written"), max_length=TEXT)]
+    text: Annotated[str, LongTextParam(description=Text("what was written"), max_length=MAX_REPLY_LENGTH)]
     name: Annotated[str, TextParam(description=Text("from whom it claims to come"))]
     sender: Annotated[str, TextParam(description=Text("from whom it claims to come"))] = ""
 
 
-class Exposed(OfLetter):
-    path = LETTER_EXPOSED
+class RevokeExposedEmail(InboundEmailCommand):
+    path = EMAIL_EXPOSED_PATH
     description = Text("End an e-mail that reached a mailing list")
 
 
-class Post(Command):
+class SubmitReply(Command):
     path = "letter post"
     description = Text("Vote or comment with what you wrote in an e-mail")
     title = Text("Is this your vote?")
@@ -85,8 +87,9 @@ class Post(Command):
         Poll, EntityParam("poll", description=Text("which poll, such as P-1"), label=Text("Poll"))
     ]
     choice: Annotated[str, TextParam(description=Text("your answer"), bare=True)] = ""
-    text: Annotated[str, LongTextParam(description=Text("what you wrote"), max_length=TEXT)] = ""
-    way: Annotated[Way, ChoiceParam(description=Text("a vote, a comment or an objection"), choices=Way)] = (
-        Way.VOTE
-    )
+    text: Annotated[str, LongTextParam(description=Text("what you wrote"), max_length=MAX_REPLY_LENGTH)] = ""
+    way: Annotated[
+        SubmissionType,
+        ChoiceParam(description=Text("a vote, a comment or an objection"), choices=SubmissionType),
+    ] = SubmissionType.VOTE
     read: Annotated[str, TextParam(description=Text("which text you have read"), hidden=True)] = ""

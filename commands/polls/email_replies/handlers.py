@@ -10,14 +10,14 @@ from typing import Any, Final
 from bot.addresses import AccountRef, MessageRef
 from bot.blocks import Button, Paragraph
 from bot.errors import CommandError, invalid_argument, not_found
-from bot.framework.buttons import VOTE
+from bot.framework.buttons import VOTE_PATH
 from bot.framework.context import CommandContext
 from bot.framework.events import FirstCommandUsed
 from bot.framework.joining import is_first_action
 from bot.framework.payloads import decode_payload
-from bot.i18n import Text, verbatim
-from bot.i18n.input_words import keyword_set, known, reading_in
-from bot.models.arguments import PART
+from bot.i18n import Text, verbatim_text
+from bot.i18n.input_words import keyword_set, list_typing_languages, use_input_languages
+from bot.models.arguments import ITEM_SUFFIX
 from bot.models.auth import NEW_LINK_DELAY, AuthLevel
 from bot.models.interactions import (
     FieldType,
@@ -34,14 +34,14 @@ from bot.rendering.phrases import join_lines
 from commands.polls.api import results, voting
 from commands.polls.email_replies import views
 from commands.polls.email_replies.commands import (
-    TEXT,
-    Answer,
-    Comment,
-    Exposed,
-    OfLetter,
-    Post,
-    ShowText,
-    Way,
+    MAX_REPLY_LENGTH,
+    InboundEmailCommand,
+    ReceiveListComment,
+    ReceiveReply,
+    RevokeExposedEmail,
+    ShowEmailText,
+    SubmissionType,
+    SubmitReply,
 )
 from commands.polls.email_replies.notifications import queue_response
 from storage.account import revocations
@@ -50,15 +50,15 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-A_DAY: Final = 10
+MAX_RESPONSES_PER_DAY: Final = 10
 """The limit for one person, whose auto-responder may reply to each. A counted vote is always confirmed."""
-_ID: Final = re.compile(rf"\s*[Pp]\s?[-–]?\s?([0-9]{{1,9}})((?:{PART})?)\b[\s:.,)–-]*")
+_SHORT_ID_PREFIX: Final = re.compile(rf"\s*[Pp]\s?[-–]?\s?([0-9]{{1,9}})((?:{ITEM_SUFFIX})?)\b[\s:.,)–-]*")
 """The short id with which a reply begins if the email contained several polls."""
-_STOP: Final = keyword_set("stop unsubscribe")
+_UNSUBSCRIBE_KEYWORDS: Final = keyword_set("stop unsubscribe")
 """Words that unsubscribe the sender if one is alone in the first line, in any language."""
 
 
-def show_text(ctx: CommandContext[UnitOfWork], command: ShowText) -> Reply:
+def show_email_text(ctx: CommandContext[UnitOfWork], command: ShowEmailText) -> Reply:
     """Show the text that an email gives below a poll's question.
 
     If it is complete and a reply can be a vote, a footnote explains how to vote.
@@ -67,214 +67,246 @@ def show_text(ctx: CommandContext[UnitOfWork], command: ShowText) -> Reply:
     if command.read not in ("", poll.digest):
         raise CommandError(Text("The question has changed"))
     is_invited = ctx.membership_or_none is not None and ctx.membership.added_by != 0
-    return Reply(views.text(poll, _parts(ctx, poll), command.words, links=not is_invited))
+    return Reply(
+        views.render_poll_text(poll, _list_items(ctx, poll), command.words, allow_links=not is_invited)
+    )
 
 
-def _parts(ctx: CommandContext[UnitOfWork], poll: Poll) -> Sequence[Poll]:
+def _list_items(ctx: CommandContext[UnitOfWork], poll: Poll) -> Sequence[Poll]:
     """List a poll's items with the caller's votes."""
-    return polls.list_items(ctx.tx, poll.id, ctx.person.id) if poll.parts else ()
+    return polls.list_items(ctx.tx, poll.id, ctx.person_id.id) if poll.item_count else ()
 
 
 # Replies to a personal email
 
 
-def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
+def receive_reply(ctx: CommandContext[UnitOfWork], command: ReceiveReply) -> Reply:
     """Process a reply to a personal email once, and queue the response in the same transaction."""
-    email, key = _letter(ctx, command), ctx.request.id
-    if sent_emails.answer(ctx.tx, key) is not None:
+    email, key = _get_sent_email(ctx, command), ctx.request.id
+    if sent_emails.find_response(ctx.tx, key) is not None:
         return Reply(())
-    reply, is_counted = _read(_as(ctx, email.account), email, command)
+    reply, is_counted = _process_reply(_make_account_context(ctx, email.account), email, command)
     if command.files:
         reply = replace(reply, blocks=(*reply.blocks, Paragraph(Text("I do not read what is attached."))))
-    if is_counted or sent_emails.answers_since(ctx.tx, str(email.account), ctx.now - DAY) < A_DAY:
-        queue_response(ctx, key, email.account, reply, email.stop, command.message)
+    if (
+        is_counted
+        or sent_emails.count_responses_since(ctx.tx, str(email.account), ctx.now - DAY)
+        < MAX_RESPONSES_PER_DAY
+    ):
+        queue_response(ctx, key, email.account, reply, email.unsubscribe_command, command.message)
     return Reply(())
 
 
-def _read(ctx: CommandContext[UnitOfWork], letter: SentEmail, command: Answer) -> tuple[Reply, bool]:
+def _process_reply(
+    ctx: CommandContext[UnitOfWork], email: SentEmail, command: ReceiveReply
+) -> tuple[Reply, bool]:
     """Act on a reply. Return the response, and whether a vote was counted."""
-    revoked_at = ctx.tx.find_revoked_at(letter.account, is_link=False)
-    if revoked_at is not None and letter.sent_at <= revoked_at:
+    revoked_at = ctx.tx.find_revoked_at(email.account, is_link=False)
+    if revoked_at is not None and email.sent_at <= revoked_at:
         return views.render_revoked(), False
-    with reading_in(*known()):
-        if not command.sender and command.text.partition("\n")[0].strip(" .!").casefold() in _STOP:
-            return _stop(ctx, letter), False
-    candidates = (polls.find_in_any_group(ctx.tx, key, ctx.person.id) for key in letter.polls)
-    poll, text = _meant([poll for poll in candidates if poll is not None], command.text)
+    with use_input_languages(*list_typing_languages()):
+        if (
+            not command.sender
+            and command.text.partition("\n")[0].strip(" .!").casefold() in _UNSUBSCRIBE_KEYWORDS
+        ):
+            return _unsubscribe(ctx, email), False
+    candidates = (polls.find_in_any_group(ctx.tx, key, ctx.person_id.id) for key in email.poll_keys)
+    poll, text = _select_poll([poll for poll in candidates if poll is not None], command.text)
     if poll is None:
-        return views.only_in_inbox(), False
-    ctx = _as(ctx, letter.account, poll.group_id)
-    with reading_in(ctx.locale.language, ctx.group.language):
-        parsed = voting.read_mail(poll, text)
-        if (obstacle := _obstacle(ctx, letter, poll)) is not None:
+        return views.render_ambiguous_reply(), False
+    ctx = _make_account_context(ctx, email.account, poll.group_id)
+    with use_input_languages(ctx.locale.language, ctx.group.language):
+        parsed = voting.parse_email_reply(poll, text)
+        if (obstacle := _find_obstacle(ctx, email, poll)) is not None:
             return obstacle, False
         if command.sender:
-            return views.was_it_you(poll, text, parsed[0] if parsed else "", command.sender), False
+            return views.render_sender_check(poll, text, parsed[0] if parsed else "", command.sender), False
         if parsed is None or command.indirect:
-            return views.unclear(poll, text), False
+            return views.render_unclear_reply(poll, text), False
     choice, reason = parsed
-    if poll.place is not None and (poll.voted or any(item.voted for item in _parts(ctx, poll))):
-        if choice == poll.place.choice and reason in ("", poll.place.reason):
-            return views.counted(poll, choice, poll.place.reason, ""), False
-        return views.second_vote(poll, choice, reason), False
-    if not letter.digest:
-        return views.only_on_page(poll, views.NOT_WHOLE), False
-    reply = _vote(ctx, poll, choice, reason, letter.digest)
+    if poll.voter is not None and (poll.has_voted or any(item.has_voted for item in _list_items(ctx, poll))):
+        if choice == poll.voter.choice and reason in ("", poll.voter.reason):
+            return views.render_vote_counted(poll, choice, poll.voter.reason, ""), False
+        return views.render_vote_change_prompt(poll, choice, reason), False
+    if not email.digest:
+        return views.render_page_required(poll, views.INCOMPLETE_TEXT_NOTICE), False
+    reply = _cast_email_vote(ctx, poll, choice, reason, email.digest)
     return reply, reply.accepted
 
 
-def _obstacle(ctx: CommandContext[UnitOfWork], letter: SentEmail, poll: Poll) -> Reply | None:
+def _find_obstacle(ctx: CommandContext[UnitOfWork], email: SentEmail, poll: Poll) -> Reply | None:
     """Return the response if no reply to this email can be a vote, whatever it says."""
     if poll.state != "open" or ctx.now >= poll.closes_at:
-        return views.too_late(
-            poll, results.get_outcome(ctx.tx, poll).full if poll.state == "closed" else None
+        return views.render_too_late(
+            poll, results.get_outcome(ctx.tx, poll).full_text if poll.state == "closed" else None
         )
-    if not voting.is_current(ctx, poll, letter.digest):
-        return views.has_changed(poll)
-    if not voting.answers_by_mail(poll):
-        return views.only_on_page(poll, views.SECRET if poll.visibility == "secret" else views.NO_LINE)
+    if not voting.is_current_text(ctx, poll, email.digest):
+        return views.render_question_changed(poll)
+    if not voting.list_email_vote_choices(poll):
+        return views.render_page_required(
+            poll, views.SECRET_BALLOT_NOTICE if poll.visibility == "secret" else views.COMPLEX_BALLOT_NOTICE
+        )
     return None
 
 
-def _meant(asked: Sequence[Poll], text: str) -> tuple[Poll | None, str]:
+def _select_poll(candidates: Sequence[Poll], text: str) -> tuple[Poll | None, str]:
     """Return the poll that a reply is about, or None if that is unclear, and the text without its short id."""
-    if match := _ID.match(text):
-        asked = [poll for poll in asked if (poll.number, poll.part) == (int(match[1]), match[2][1:])]
+    if match := _SHORT_ID_PREFIX.match(text):
+        candidates = [
+            poll for poll in candidates if (poll.number, poll.item_number) == (int(match[1]), match[2][1:])
+        ]
         text = text[match.end() :]
-    return (asked[0] if len(asked) == 1 else None), text
+    return (candidates[0] if len(candidates) == 1 else None), text
 
 
-def _vote(ctx: CommandContext[UnitOfWork], poll: Poll, choice: str, reason: str, digest: str) -> Reply:
+def _cast_email_vote(
+    ctx: CommandContext[UnitOfWork], poll: Poll, choice: str, reason: str, digest: str
+) -> Reply:
     """Vote as a button click in the poll's group would. For an invited member, this accepts the invitation."""
-    if is_first_action(ctx, Answer):
-        ctx.emit(FirstCommandUsed(VOTE))
-        ctx = _as(ctx, ctx.account, poll.group_id)
+    if is_first_action(ctx, ReceiveReply):
+        ctx.emit(FirstCommandUsed(VOTE_PATH))
+        ctx = _make_account_context(ctx, ctx.account, poll.group_id)
     try:
         vote_reply = ctx.invoke_button(
-            voting.poll_button(poll, Text("Vote"), VOTE, choice=choice, reason=reason, read=digest)
+            voting.poll_button(poll, Text("Vote"), VOTE_PATH, choice=choice, reason=reason, read=digest)
         )
     except CommandError as error:
-        return views.refused(poll, error.faults[0].text if error.faults else error.text)
+        return views.render_vote_refused(
+            poll, error.field_errors[0].text if error.field_errors else error.text
+        )
     if not vote_reply.accepted:
-        return views.only_on_page(poll, views.NO_LINE)
-    names = [name for name in ctx.tx.in_role(poll.group_id, Role.COORDINATOR) if name != ctx.person.name]
-    return views.counted(poll, choice, reason, names[0] if names else "")
+        return views.render_page_required(poll, views.COMPLEX_BALLOT_NOTICE)
+    names = [
+        name
+        for name in ctx.tx.list_officer_names(poll.group_id, Role.COORDINATOR)
+        if name != ctx.person_id.name
+    ]
+    return views.render_vote_counted(poll, choice, reason, names[0] if names else "")
 
 
-def _stop(ctx: CommandContext[UnitOfWork], letter: SentEmail) -> Reply:
-    path, arguments = decode_payload(letter.stop)
-    member_ctx = _as(ctx, letter.account, int(arguments["group"]) if "group" in arguments else None)
+def _unsubscribe(ctx: CommandContext[UnitOfWork], email: SentEmail) -> Reply:
+    path, arguments = decode_payload(email.unsubscribe_command)
+    member_ctx = _make_account_context(
+        ctx, email.account, int(arguments["group"]) if "group" in arguments else None
+    )
     try:
-        return views.stopped(
+        return views.render_unsubscribed(
             member_ctx.invoke_button(Button(Text("Stop"), path, tuple(arguments.items()))).blocks
         )
     except CommandError as error:
-        return views.stopped((Paragraph(error.text),))
+        return views.render_unsubscribed((Paragraph(error.text),))
 
 
-def exposed(ctx: CommandContext[UnitOfWork], command: Exposed) -> Reply:
+def revoke_exposed_email(ctx: CommandContext[UnitOfWork], command: RevokeExposedEmail) -> Reply:
     """Invalidate a personal email that reached a mailing list, where anyone can read its reply token.
 
     Replies to it no longer count. Its recipient's links are revoked, and they are sent a new one.
     """
-    email = _letter(ctx, command)
-    sent_emails.drop(ctx.tx, email.mark)
-    revocations.revoke(ctx.tx, email.account, ctx.now, includes_sessions=False)
+    email = _get_sent_email(ctx, command)
+    sent_emails.delete_sent_email(ctx.tx, email.message_id)
+    revocations.revoke_account(ctx.tx, email.account, ctx.now, includes_sessions=False)
     queue_response(
         replace(ctx, now=ctx.now + NEW_LINK_DELAY),
         ctx.request.id,
         email.account,
-        views.exposed(),
-        email.stop,
+        views.render_email_exposed(),
+        email.unsubscribe_command,
     )
     return Reply(())
 
 
-def _letter(ctx: CommandContext[UnitOfWork], command: OfLetter) -> SentEmail:
-    if (email := ctx.tx.letter(command.letter)) is None:
+def _get_sent_email(ctx: CommandContext[UnitOfWork], command: InboundEmailCommand) -> SentEmail:
+    if (email := ctx.tx.find_sent_email(command.letter)) is None:
         raise not_found(Text("I do not know this e-mail."))
     return email
 
 
-def _as(
+def _make_account_context(
     ctx: CommandContext[UnitOfWork], account: AccountRef, group_id: int | None = None, name: str = ""
 ) -> CommandContext[UnitOfWork]:
     """Return the context of the person with an account. `name` is used if the account is unknown."""
-    account_context = ctx.tx.context(account, ctx.request.channel, group_id)
+    account_context = ctx.tx.load_context(account, ctx.request.channel, group_id)
     person = account_context.person or Person(None, name, "", "")
     ctx = replace(
         ctx,
-        request=replace(ctx.request, actor=account, known=PlatformInfo(name=name, auth=AuthLevel.LINK)),
-        person=person,
+        request=replace(
+            ctx.request, actor=account, platform_info=PlatformInfo(name=name, auth=AuthLevel.LINK)
+        ),
+        person_id=person,
     )
     if account_context.group is None:
         return ctx
-    return replace(ctx.within(account_context), locale=resolve_locale(person, account_context.group, ctx.now))
+    return replace(
+        ctx.for_group(account_context), locale=resolve_locale(person, account_context.group, ctx.now)
+    )
 
 
 # Replies on a mailing list
 
 
-def comment(ctx: CommandContext[UnitOfWork], command: Comment) -> Reply:
+def receive_list_comment(ctx: CommandContext[UnitOfWork], command: ReceiveListComment) -> Reply:
     """Record a reply on a mailing list as a comment, never as a vote.
 
     If it reads like a vote in a voter's name, that voter is asked once to cast it on the page.
     """
-    tx, email, web = ctx.tx, _letter(ctx, command), ctx.web
+    tx, email, web = ctx.tx, _get_sent_email(ctx, command), ctx.web
     assert web is not None, "inbound email requires web links"
-    accounts = web.known_by(tx, command.sender) if command.sender else ()
+    accounts = web.list_accounts_by_email(tx, command.sender) if command.sender else ()
     account = accounts[0] if accounts else AccountRef.for_email(ctx.generate_key())
-    list_context = tx.context(account, ctx.request.channel, None)
+    list_context = tx.load_context(account, ctx.request.channel, None)
     person_id = list_context.person.id if list_context.person else None
-    poll = polls.find_in_any_group(tx, email.polls[0], person_id) if email.polls else None
+    poll = polls.find_in_any_group(tx, email.poll_keys[0], person_id) if email.poll_keys else None
     if poll is None or list_context.group is None or poll.group_id != list_context.group.id:
         raise not_found(Text("I do not know this e-mail."))
-    ctx = _as(ctx, account, name=command.name)
+    ctx = _make_account_context(ctx, account, name=command.name)
     # The name may be forged, so it is shown beside comments here and in no other group.
     if person_id is None:
-        ctx = replace(ctx, person=replace(ctx.person, name=command.sender.partition("@")[0]))
-    with reading_in(ctx.locale.language, ctx.group.language):
-        parsed = voting.read_mail(poll, command.text)
-    if parsed is not None and poll.place is not None:
+        ctx = replace(ctx, person_id=replace(ctx.person_id, name=command.sender.partition("@")[0]))
+    with use_input_languages(ctx.locale.language, ctx.group.language):
+        parsed = voting.parse_email_reply(poll, command.text)
+    if parsed is not None and poll.voter is not None:
         # This is not a comment even if they have voted. Otherwise a forged post would reveal who has voted.
-        if not poll.voted and sent_emails.answer(tx, key := f"{poll.key} {person_id}") is None:
-            queue_response(ctx, key, account, views.vote_too(poll, parsed[0]))
+        if not poll.has_voted and sent_emails.find_response(tx, key := f"{poll.key} {person_id}") is None:
+            queue_response(ctx, key, account, views.render_list_vote_prompt(poll, parsed[0]))
         return Reply(())
-    ctx.emit(voting.CommentMailed(poll, command.text, str(MessageRef(ctx.request.channel, email.mark))))
+    ctx.emit(
+        voting.ListCommentReceived(poll, command.text, str(MessageRef(ctx.request.channel, email.message_id)))
+    )
     # The response to a comment goes to this address. The quota stops a forger from having the bot write to
     # arbitrary addresses.
-    if command.sender and not accounts and tx.spend_new_addresses(EmailQuota.LIST_WRITERS, ctx.now, 1):
-        web.keep(tx, account, command.sender)
+    if command.sender and not accounts and tx.spend_email_quota(EmailQuota.LIST_WRITERS, ctx.now, 1):
+        web.save_email_address(tx, account, command.sender)
     return Reply(())
 
 
 # The confirmation page
 
 
-def post(ctx: CommandContext[UnitOfWork], command: Post) -> Reply:
+def submit_reply(ctx: CommandContext[UnitOfWork], command: SubmitReply) -> Reply:
     """Submit the text of an email as a vote, a comment or an objection, as its author chose on the page."""
     poll, text = command.poll, command.text
-    if command.way is Way.VOTE:
+    if command.way is SubmissionType.VOTE:
         if not command.choice:
             raise invalid_argument("choice", Text("Choose your answer."))
         arguments = {"choice": command.choice, "reason": text, "read": command.read}
-        return ctx.invoke_button(voting.poll_button(poll, Text("Vote"), VOTE, **arguments))
+        return ctx.invoke_button(voting.poll_button(poll, Text("Vote"), VOTE_PATH, **arguments))
     if not text:
         raise invalid_argument("text", Text("Please write why."))
     button = voting.poll_button(poll, Text("Post"), "objection raise", kind=command.way.value, text=text)
     return ctx.invoke_button(button)
 
 
-def post_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def customize_reply_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Build the form that shows an email's text, even if a link supplied it, and the ways to submit it."""
-    poll: Poll | None = known.get("poll")
+    poll: Poll | None = arguments.get("poll")
     if poll is None:
-        return window
+        return form
     choices = tuple(
-        Suggestion(choice, voting.answer_words(poll, choice)) for choice in voting.answers_by_mail(poll)
+        Suggestion(choice, voting.format_email_choice(poll, choice))
+        for choice in voting.list_email_vote_choices(poll)
     )
     poll_texts = (
-        views.paragraphs(poll, _parts(ctx, poll))
+        views.list_poll_paragraphs(poll, _list_items(ctx, poll))
         if ctx.tx.capabilities.get(ctx.request.channel).has_pages
         else ()
     )
@@ -284,29 +316,32 @@ def post_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], windo
             Text("Your vote"),
             FieldType.RADIO,
             hint=join_lines(
-                *map(verbatim, poll_texts), Text("You answered our e-mail. Nothing is counted yet.")
+                *map(verbatim_text, poll_texts), Text("You answered our e-mail. Nothing is counted yet.")
             ),
-            value=known.get("choice", ""),
+            value=arguments.get("choice", ""),
             choices=choices,
         ),
         FormField(
             "text",
             Text("What you wrote"),
-            FieldType.LONG,
+            FieldType.LONG_TEXT,
             hint=Text("Members see it with your name."),
-            value=known.get("text", ""),
-            most=TEXT,
+            value=arguments.get("text", ""),
+            max_length=MAX_REPLY_LENGTH,
         ),
     )
-    alternatives = (Way.COMMENT, Text("Post as comment")), (Way.OBJECTION, Text("Object with this"))
+    alternatives = (
+        (SubmissionType.COMMENT, Text("Post as comment")),
+        (SubmissionType.OBJECTION, Text("Object with this")),
+    )
     submit_options = tuple(
         Suggestion(submission_type.value, label) for submission_type, label in alternatives
     )
     carries = (("read", poll.digest),)
     return replace(
-        window,
-        question=verbatim(poll.question),
+        form,
+        subtitle=verbatim_text(poll.question),
         fields=fields,
-        submits=("way", submit_options),
-        carries=carries,
+        extra_submit_buttons=("way", submit_options),
+        hidden_values=carries,
     )

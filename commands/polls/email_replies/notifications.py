@@ -10,15 +10,15 @@ from bot.framework.context import CommandContext, MessageContext
 from bot.framework.payloads import decode_payload
 from bot.i18n import Text
 from bot.models.interactions import MessageContent, Reply
-from bot.models.notifications import NO_MESSAGES
+from bot.models.notifications import OPT_OUT_COMMAND
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
 from storage.account import notifications
 from storage.engine import sent_emails
-from storage.engine.sent_emails import LetterAnswer
+from storage.engine.sent_emails import EmailResponse
 from storage.members import people
 from storage.session import UnitOfWork
 
-ANSWER: Final = sent_emails.ANSWER
+RESPONSE_MESSAGE: Final = sent_emails.RESPONSE_KIND
 
 
 def queue_response(
@@ -26,7 +26,7 @@ def queue_response(
     key: str,
     account: AccountRef,
     reply: Reply,
-    stop: str = "",
+    unsubscribe_payload: str = "",
     replies_to: str = "",
 ) -> None:
     """Store a response to an email and queue it, with a button to unsubscribe.
@@ -39,23 +39,25 @@ def queue_response(
         unsubscribe_payload: The command that stops the recipient's emails, or "" for the default.
         replies_to: The Message-ID of the email to respond to, if any.
     """
-    path, arguments = decode_payload(stop) if stop else NO_MESSAGES
+    path, arguments = decode_payload(unsubscribe_payload) if unsubscribe_payload else OPT_OUT_COMMAND
     unsubscribe = ButtonRow((Button(Text("Stop"), path, tuple(arguments.items())),))
     serialized = serialize_reply(Reply((*reply.blocks, unsubscribe)))
-    sent_emails.promise_answer(
+    sent_emails.enqueue_response(
         ctx.tx,
-        LetterAnswer(key=key, account=str(account), replies_to=replies_to, reply=serialized, at=ctx.now),
+        EmailResponse(
+            key=key, account=str(account), in_reply_to=replies_to, reply=serialized, created_at=ctx.now
+        ),
     )
 
 
-def promised_answer(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_queued_response(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render a stored response as an email, with its heading as the subject."""
-    response = sent_emails.answer(context.tx, context.subject)
-    person_id = people.person_of_address(context.tx, context.address)
+    response = sent_emails.find_response(context.tx, context.subject)
+    person_id = people.find_person_id_by_address(context.tx, context.address)
     settings = notifications.find_settings(context.tx, person_id) if person_id is not None else None
     if response is None or settings is None:
         return None
     subject, *blocks = deserialize_reply(response.reply).blocks
     assert isinstance(subject, Heading), "every response begins with its subject"
-    original = MessageRef(ChannelRef.parse(context.address), response.replies_to)
-    return MessageContent(tuple(blocks), settings.reader, push=subject.text, answers=original)
+    original = MessageRef(ChannelRef.parse(context.address), response.in_reply_to)
+    return MessageContent(tuple(blocks), settings.locale, notification_text=subject.text, reply_to=original)

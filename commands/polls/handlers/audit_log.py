@@ -7,15 +7,15 @@ from collections.abc import Mapping
 from bot.framework.context import CommandContext
 from bot.models.audit_chain import AuditValue
 from commands.polls.handlers.opening import multipart
-from commands.polls.models import CARD
+from commands.polls.models import CARD_MESSAGE
 from storage import audit
 from storage.engine import outbox
-from storage.polls import parts, polls
+from storage.polls import poll_items, polls
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind
+from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
 
-_FOLLOWED = frozenset(
+_KINDS_AFFECTING_ITEMS = frozenset(
     f"poll.{change}"
     for change in (
         "admitted",
@@ -41,13 +41,13 @@ _FOLLOWED = frozenset(
 def log_poll_event(
     ctx: CommandContext[UnitOfWork],
     poll: Poll,
-    entry: str,
-    by: int | None,
+    kind: str,
+    actor: int | None,
     facts: Mapping[str, AuditValue] | None = None,
     *,
-    members: Mapping[str, AuditValue] | None = None,
+    member_facts: Mapping[str, AuditValue] | None = None,
     reason: str = "",
-    change: ChangeKind | None = None,
+    change: PollChangeKind | None = None,
 ) -> int:
     """Append an audit entry about a poll, refresh its card, and keep its items up to date.
 
@@ -64,12 +64,12 @@ def log_poll_event(
     Returns:
         The sequence number of the entry.
     """
-    seq = audit.log_event(ctx, entry, poll, facts, by=by, members=members, reason=reason)
+    seq = audit.log_event(ctx, kind, poll, facts, actor=actor, member_facts=member_facts, reason=reason)
     if change is not None:
-        polls.add_change(ctx.tx, poll.id, seq, change, by or 0)
-    outbox.refresh_cards(ctx.tx, CARD, poll.key)
-    if (poll.parts or poll.part_of) and entry in _FOLLOWED:
-        tx, parent_id = ctx.tx, poll.part_of or poll.id
-        parts.forget_results(tx, parent_id)
-        tx.at_end((multipart.follow, parent_id), lambda: multipart.follow(tx, parent_id))
+        polls.add_change(ctx.tx, poll.id, seq, change, actor or 0)
+    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, poll.key)
+    if (poll.item_count or poll.parent_id) and kind in _KINDS_AFFECTING_ITEMS:
+        tx, parent_id = ctx.tx, poll.parent_id or poll.id
+        poll_items.clear_interim_results(tx, parent_id)
+        tx.defer_call((multipart.sync_items, parent_id), lambda: multipart.sync_items(tx, parent_id))
     return seq

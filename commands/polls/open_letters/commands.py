@@ -6,19 +6,19 @@ from typing import Annotated
 from bot.framework.commands import Confirm, ConfirmWhen, FormSpec, Permission
 from bot.framework.params import ChoiceParam, TextParam
 from bot.i18n import Text
-from commands.polls.commands import OfPoll, Read
+from commands.polls.commands import PollCommand, TextDigestParam
 
 
-class For(StrEnum):
+class SigningCapacity(StrEnum):
     """On whose behalf someone signs."""
 
-    ORGANISATION = "organisation"
+    ORGANIZATION = "organisation"
     MYSELF = "myself"
     NOBODY = "nobody"
     """Withdraws the signature."""
 
 
-class Sign(OfPoll):
+class SignLetter(PollCommand):
     path = "poll sign"
     description = Text("Sign a letter, for your organisation or yourself")
     title = Text("Sign")
@@ -27,22 +27,25 @@ class Sign(OfPoll):
     form = FormSpec(Text("Sign"), ("whom", "organisation"))
 
     whom: Annotated[
-        For | None,
+        SigningCapacity | None,
         ChoiceParam(
             description=Text("organisation, myself, or nobody to take it back"),
             label=Text("For whom?"),
-            choices=For,
-            labels=((For.ORGANISATION, Text("My organisation")), (For.MYSELF, Text("Myself"))),
+            choices=SigningCapacity,
+            labels=(
+                (SigningCapacity.ORGANIZATION, Text("My organisation")),
+                (SigningCapacity.MYSELF, Text("Myself")),
+            ),
             aliases=(
-                (For.ORGANISATION, "organization, org, my organization"),
+                (SigningCapacity.ORGANIZATION, "organization, org, my organization"),
                 (
-                    For.MYSELF,
+                    SigningCapacity.MYSELF,
                     (
                         "me, just me, for me, moi, personally, personal, personal capacity, my personal capacity,"
                         " individual, individually"
                     ),
                 ),
-                (For.NOBODY, "none, take back, personne"),
+                (SigningCapacity.NOBODY, "none, take back, personne"),
             ),
         ),
     ] = None
@@ -55,10 +58,10 @@ class Sign(OfPoll):
             max_length=100,
         ),
     ] = ""
-    read: Read = ""
+    read: TextDigestParam = ""
 
 
-class Strike(OfPoll):
+class RemoveSignature(PollCommand):
     path = "poll strike"
     description = Text("Remove a signature from a letter, and say why")
     title = Text("Remove signature")
@@ -79,7 +82,7 @@ class Strike(OfPoll):
     ]
 
 
-class ConfirmSignature(OfPoll):
+class VerifySignature(PollCommand):
     path = "poll confirm"
     description = Text("Confirm that an organisation signed a letter")
     title = Text("Confirm signature")

@@ -5,22 +5,22 @@ from __future__ import annotations
 from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.i18n import Text
-from commands.polls.permissions import not_yet, require_open
+from commands.polls.permissions import nomination_period_error, require_open
 from commands.polls.rules.methods import VotingMethod
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def may_sign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_can_sign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that a poll is an open letter and is open for signatures."""
-    if poll.method == VotingMethod.NAMES:
-        raise not_yet(poll)
+    if poll.method == VotingMethod.NOMINATIONS:
+        raise nomination_period_error(poll)
     if poll.method != VotingMethod.SIGNATURES:
         raise CommandError(Text("This is no letter. Nobody signs it."))
     require_open(poll, ctx.now)
 
 
-def may_strike(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def require_open_letter(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Check that a poll is an open letter, in any state."""
     if poll.method != VotingMethod.SIGNATURES:
         raise CommandError(Text("This is no letter. Nobody signs it."))

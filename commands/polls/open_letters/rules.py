@@ -6,10 +6,12 @@ import re
 from itertools import accumulate
 from typing import Final
 
-_SHORTEST: Final = 3
-_BELOW_COUNTRY: Final = frozenset(("ac", "co", "com", "edu", "go", "gob", "gouv", "gov", "net", "or", "org"))
+_MIN_NAME_LENGTH: Final = 3
+_SECOND_LEVEL_LABELS: Final = frozenset(
+    ("ac", "co", "com", "edu", "go", "gob", "gouv", "gov", "net", "or", "org")
+)
 """Generic labels below a country code, as in harbour.org.uk."""
-_FOR_EVERYBODY: Final = frozenset(
+_PUBLIC_PROVIDERS: Final = frozenset(
     (
         "163",
         "126",
@@ -48,7 +50,7 @@ _FOR_EVERYBODY: Final = frozenset(
 """Email providers at which anyone can have an address."""
 
 
-def own_domain(organisation: str, address: str) -> str:
+def match_organization_domain(organization: str, address: str) -> str:
     """Return an address's domain if it is named after an organisation's first words or initials, otherwise "".
 
     `organization` must be normalised. "harbour co-op" matches harbour.example and mail.harbour-coop.org.uk,
@@ -56,9 +58,9 @@ def own_domain(organisation: str, address: str) -> str:
     """
     domain = address.rpartition("@")[2].casefold()
     labels = domain.split(".")[:-1]
-    if len(labels) > 1 and labels[-1] in _BELOW_COUNTRY:
+    if len(labels) > 1 and labels[-1] in _SECOND_LEVEL_LABELS:
         labels.pop()
     owner = labels[-1].replace("-", "") if labels else ""
-    words = re.findall(r"\w+", organisation.removeprefix("the "))
+    words = re.findall(r"\w+", organization.removeprefix("the "))
     names = {*accumulate(words), "".join(word[0] for word in words)}
-    return domain if len(owner) >= _SHORTEST and owner in names - _FOR_EVERYBODY else ""
+    return domain if len(owner) >= _MIN_NAME_LENGTH and owner in names - _PUBLIC_PROVIDERS else ""

@@ -12,27 +12,27 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def without_links(ctx: CommandContext[UnitOfWork], typed: str) -> str:
+def disable_guest_links(ctx: CommandContext[UnitOfWork], text: str) -> str:
     """Return a text with its links disabled, unless the caller is a member."""
-    return typed if ctx.membership_or_none is not None else disable_links(typed)
+    return text if ctx.membership_or_none is not None else disable_links(text)
 
 
-def own_number(ctx: CommandContext[UnitOfWork]) -> int | None:
+def find_caller_participant(ctx: CommandContext[UnitOfWork]) -> int | None:
     """Return the caller's participant number, even if they have left the group.
 
     It is None for someone who never took part or was removed.
     """
     if ctx.membership_or_none is not None:
         return ctx.membership_or_none.number
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return None
-    membership = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person.id)
+    membership = memberships.find_latest(ctx.tx, ctx.group.id, ctx.person_id.id)
     return None if membership is None or membership.removed else membership.number
 
 
-def must_be_welcome(ctx: CommandContext[UnitOfWork]) -> None:
+def require_not_removed(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller was not removed from the group. Anyone else who can read a call may take part."""
-    person_id, tx, group = ctx.person.id, ctx.tx, ctx.group
+    person_id, tx, group = ctx.person_id.id, ctx.tx, ctx.group
     membership = None if person_id is None else memberships.find_latest(tx, group.id, person_id)
     accounts = [] if person_id is None else linking.list_accounts(tx, person_id)
     if (membership is not None and membership.removed) or erased_accounts.was_removed(
@@ -43,20 +43,20 @@ def must_be_welcome(ctx: CommandContext[UnitOfWork]) -> None:
         )
 
 
-def take_part(ctx: CommandContext[UnitOfWork]) -> int:
+def ensure_participant(ctx: CommandContext[UnitOfWork]) -> int:
     """Return the caller's participant number, adding them as a guest if they have none.
 
     A guest who has proved their email address gets the name that they give, because a forged email may have
     set another.
     """
-    tx, platform_info = ctx.tx, ctx.request.known
+    tx, platform_info = ctx.tx, ctx.request.platform_info
     if ctx.membership_or_none is not None:
         return ctx.membership.number
-    name = disable_links(platform_info.name or ctx.person.name or ctx.account.user)
-    person_id = tx.person_of(ctx.account, disable_links(ctx.person.name) or name, ctx.now)
+    name = disable_links(platform_info.name or ctx.person_id.name or ctx.account.user)
+    person_id = tx.get_or_create_person(ctx.account, disable_links(ctx.person_id.name) or name, ctx.now)
     membership = memberships.find_latest(tx, ctx.group.id, person_id)
     if membership is None or membership.removed:
         return memberships.add_guest(tx, ctx.group.id, person_id, name, ctx.now)
-    if platform_info.mail and platform_info.name and membership.arrival == JoinMethod.GUEST:
+    if platform_info.email and platform_info.name and membership.join_method == JoinMethod.GUEST:
         memberships.set_name(tx, membership.id, membership.group_id, person_id, membership.number, name)
     return membership.number

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.blocks import Block, ButtonRow, Paragraph
-from bot.framework.buttons import form
+from bot.framework.buttons import make_form_link
 from bot.framework.context import CommandContext
-from bot.i18n import Text, verbatim
+from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Reply
 from commands.polls import permissions
 from commands.polls.handlers.details import build_details
@@ -21,61 +21,72 @@ from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-LISTED = 25
-ON_PAGE = 1000
+SIGNATORIES_PER_MESSAGE = 25
+SIGNATORIES_PER_WEB_PAGE = 1000
 
 
 def show_open_call(ctx: CommandContext[UnitOfWork], poll: Poll) -> Reply:
     """Show a call to the public in full, in a chat or as a web page."""
-    details = build_details(ctx.tx, poll, ctx.group, public=ctx.is_outside)
-    related = ctx.registry.within(ctx, "poll", poll)
-    items = polls.list_items(ctx.tx, poll.id) if poll.parts else ()
-    accepts_email = ctx.is_page and ctx.web is not None and ctx.web.mails
-    can_comment = accepts_email and poll.state == PollStatus.OPEN and details.heard is not None
-    manage_buttons = (*permissions.menu_buttons(ctx, poll), *related.manage)
-    blocks = views.shown(
+    details = build_details(ctx.tx, poll, ctx.group, public=ctx.is_outsider)
+    related = ctx.registry.collect_related_details(ctx, "poll", poll)
+    items = polls.list_items(ctx.tx, poll.id) if poll.item_count else ()
+    accepts_email = ctx.is_page and ctx.web is not None and ctx.web.can_send_email
+    can_comment = accepts_email and poll.state == PollStatus.OPEN and details.comment_counts is not None
+    manage_buttons = (*permissions.list_manage_buttons(ctx, poll), *related.manage_buttons)
+    blocks = views.render_consultation_details(
         details,
         items,
-        _signatories(ctx, details),
+        _render_signatories(ctx, details),
         related,
         () if ctx.is_page else manage_buttons,
         ctx.group if can_comment else None,
     )
     if ctx.is_page:
-        manage_blocks = poll_page.managed(Text("Manage this call"), manage_buttons)
-        return Reply((*blocks, *manage_blocks), entry=poll_page.entry(poll, details.outcome))
-    return Reply(blocks, window=verbatim(poll.question))
+        manage_blocks = poll_page.render_manage_section(Text("Manage this call"), manage_buttons)
+        return Reply(
+            (*blocks, *manage_blocks), list_item=poll_page.make_poll_list_item(poll, details.outcome)
+        )
+    return Reply(blocks, modal_title=verbatim_text(poll.question))
 
 
-def _signatories(ctx: CommandContext[UnitOfWork], details: PollDetails) -> Iterable[Block]:
+def _render_signatories(ctx: CommandContext[UnitOfWork], details: PollDetails) -> Iterable[Block]:
     """Render the signatories of an open letter, with a way to sign it. Other calls have none."""
-    tx, poll, counts = ctx.tx, details.poll, details.signed
+    tx, poll, counts = ctx.tx, details.poll, details.signature_counts
     if counts is None:
         return ()
-    limit = ON_PAGE if ctx.is_page else LISTED
-    organizations = signatures.organisations(tx, poll.id, limit)
-    individuals = signatures.people(tx, poll.id, limit - len(organizations))
-    unlisted = counts.organisations + counts.people - len(organizations) - len(individuals)
+    limit = SIGNATORIES_PER_WEB_PAGE if ctx.is_page else SIGNATORIES_PER_MESSAGE
+    organizations = signatures.list_organizations(tx, poll.id, limit)
+    individuals = signatures.list_individual_signatories(tx, poll.id, limit - len(organizations))
+    unlisted = counts.organizations + counts.people - len(organizations) - len(individuals)
     signing: tuple[Block, ...] = ()
     if poll.state == PollStatus.OPEN and ctx.is_page:
         signing = (
             Paragraph(
                 Text(
                     "{sign}",
-                    sign=form(
+                    sign=make_form_link(
                         Text("Sign this letter"),
-                        ctx.group.address,
+                        ctx.group.slug,
                         "poll sign",
-                        poll=poll.short,
+                        poll=poll.short_id,
                         read=poll.digest,
                     ),
                 )
             ),
         )
     elif poll.state == PollStatus.OPEN:
-        has_signed = signatures.of_participant(tx, poll.id, guests.own_number(ctx) or 0) is not None
-        signing = (
-            ButtonRow((open_letter.sign_button(poll), *open_letter.take_back(poll, has_signed=has_signed))),
+        has_signed = (
+            signatures.find_signature(tx, poll.id, guests.find_caller_participant(ctx) or 0) is not None
         )
-    removed = open_letter.removed(signatures.removals(tx, poll.group_id, poll.short))
-    return *signing, *open_letter.listed(organizations, individuals, unlisted), *removed
+        signing = (
+            ButtonRow(
+                (
+                    open_letter.make_sign_button(poll),
+                    *open_letter.make_unsign_buttons(poll, has_signed=has_signed),
+                )
+            ),
+        )
+    removed = open_letter.render_signature_removals(
+        signatures.list_removals(tx, poll.group_id, poll.short_id)
+    )
+    return *signing, *open_letter.render_signatory_list(organizations, individuals, unlisted), *removed

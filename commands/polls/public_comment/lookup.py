@@ -7,25 +7,25 @@ from bot.i18n import Text
 from bot.models.members import Group
 from bot.ports import WebLinks
 from storage.objections import comments
-from storage.objections.comments import WaitingText
+from storage.objections.comments import UnansweredPoll
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def unanswered(tx: UnitOfWork, group_id: int) -> list[WaitingText]:
+def list_unanswered_periods(tx: UnitOfWork, group_id: int) -> list[UnansweredPoll]:
     """List the comment periods whose unanswered comments hold up the next stage.
 
     Comments that anyone could have forged are not counted.
     """
-    periods = comments.of_group(tx, group_id)
+    periods = comments.list_unanswered_polls(tx, group_id)
     return [
-        period._replace(waiting=count)
+        period._replace(unanswered=count)
         for period in periods
-        if (count := comments.waiting(tx, period.poll_id))
+        if (count := comments.count_unanswered(tx, period.poll_id))
     ]
 
 
-def answer_buttons(tx: UnitOfWork, group_id: int, poll_id: int) -> tuple[Button, ...]:
+def make_respond_buttons(tx: UnitOfWork, group_id: int, poll_id: int) -> tuple[Button, ...]:
     """Build the button for responding to a poll's first unanswered comment.
 
     Args:
@@ -36,15 +36,15 @@ def answer_buttons(tx: UnitOfWork, group_id: int, poll_id: int) -> tuple[Button,
     Returns:
         One button, or none if every comment has a response.
     """
-    pending = comments.without_answer(tx, poll_id, 1)
+    pending = comments.list_unanswered(tx, poll_id, 1)
     return tuple(
         make_button(Text("Answer"), "objection answer", group_id, objection=comment.key)
         for comment in pending
     )
 
 
-def find_public_url(web: WebLinks | None, poll: Poll, group: Group) -> str:
+def format_public_url(web: WebLinks | None, poll: Poll, group: Group) -> str:
     """Format the URL of a poll's public page without its scheme, or return "" if there is no such page."""
     if web is None or group.public_from is None:
         return ""
-    return f"{web.url.partition('://')[2]}/{group.address}/{poll.short}"
+    return f"{web.url.partition('://')[2]}/{group.slug}/{poll.short_id}"

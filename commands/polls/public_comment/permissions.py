@@ -9,7 +9,7 @@ from bot.i18n import ShortDay, Text
 from storage.session import UnitOfWork
 
 
-def must_reach_them(ctx: CommandContext[UnitOfWork]) -> None:
+def require_public_group(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the group is already public, because a call to the public needs a page that anyone can read."""
     public_from = ctx.group.public_from
     if public_from is None:

@@ -17,7 +17,7 @@ from fractions import Fraction
 from commands.polls.rules.results import BallotCount
 
 
-def capped(rows: Iterable[BallotCount], cap: int) -> tuple[BallotCount, ...]:
+def apply_affiliation_cap(rows: Iterable[BallotCount], cap: int) -> tuple[BallotCount, ...]:
     """Return the ballot counts with at most `cap` votes for each affiliation.
 
     A cap of 0 means no limit. Rows of affiliated voters are returned without their stakeholder group.
@@ -34,12 +34,12 @@ def capped(rows: Iterable[BallotCount], cap: int) -> tuple[BallotCount, ...]:
         *(
             BallotCount("", choice, number, affiliation)
             for affiliation, ballots in by_affiliation.items()
-            for choice, number in shared_out(ballots, cap).items()
+            for choice, number in apportion_votes(ballots, cap).items()
         ),
     )
 
 
-def shared_out(ballots: Mapping[str, int], cap: int) -> Counter[str]:
+def apportion_votes(ballots: Mapping[str, int], cap: int) -> Counter[str]:
     """Apportion at most `cap` votes among the choices by the Sainte-Laguë method.
 
     The ballots for each choice are divided by 1, 3, 5 and so on, and each of the largest quotients earns

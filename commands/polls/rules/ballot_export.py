@@ -7,39 +7,39 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 
 from bot.frozen import frozen
-from commands.polls.rules.elections import election
+from commands.polls.rules.elections import make_ballot_set
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
 from commands.polls.rules.options import get_option_number
 from commands.polls.rules.poll_rules import PollRules, TallyMethod
-from commands.polls.rules.rankings import tiers_of
+from commands.polls.rules.rankings import parse_tiers
 from commands.polls.rules.scores import parse_scores
-from commands.polls.tally.blt import write_blt
-from commands.polls.tally.elections import BallotSet, Scored
-from commands.polls.tally.methods import count
+from commands.polls.tally.blt import format_blt
+from commands.polls.tally.elections import BallotSet, ScoreBallot
+from commands.polls.tally.methods import count_by_rule
 from commands.polls.tally.outcomes import Tally
-from commands.polls.tally.score_csv import write_points
+from commands.polls.tally.score_csv import format_score_csv
 
 
 @frozen
-class VoteFile:
+class BallotExport:
     """A ballot file for download, with the command that recounts it and the expected tally."""
 
-    name: str
-    text: str
-    again: str
-    election: BallotSet
-    count: Tally
+    filename: str
+    content: str
+    recount_command: str
+    ballot_set: BallotSet
+    tally: Tally
 
 
-def vote_file(
-    short: str,
+def export_ballots(
+    short_id: str,
     question: str,
     options: Sequence[str],
     rules: PollRules,
-    voters: int,
+    eligible_voters: int,
     votes: Iterable[tuple[str, str, int]],
     sources: Sequence[str] = (),
-) -> VoteFile | None:
+) -> BallotExport | None:
     """Export ranked ballots as a BLT file, or score ballots as a CSV file.
 
     Args:
@@ -69,13 +69,13 @@ def vote_file(
             for name, choice, number in cast
             for _ in range(number)
         ]
-        scored = BallotSet(tuple(options), Counter(Scored(tuple(score.items())) for _, score in scores))
-        return _file(f"{short}.csv", write_points(options, scores), scored, ["score"], sources)
+        scored = BallotSet(tuple(options), Counter(ScoreBallot(tuple(score.items())) for _, score in scores))
+        return _make_export(f"{short_id}.csv", format_score_csv(options, scores), scored, ["score"], sources)
     if rules.method is VotingMethod.RANKED:
-        ranked = [(name, number, tiers_of(choice)) for name, choice, number in cast]
+        ranked = [(name, number, parse_tiers(choice)) for name, choice, number in cast]
         arguments = [str(rules.counting)]
         if rules.counting is TallyMethod.DEBIAN:
-            arguments += ["--voters", str(voters)]
+            arguments += ["--voters", str(eligible_voters)]
         if rules.counting is TallyMethod.SCHULZE and rules.places > 1:
             arguments += ["--seats", "1"]  # The output includes the full ranking.
         if rules.ratio > 1:
@@ -86,10 +86,10 @@ def vote_file(
         ranking_counts = Counter[str]()
         for _, choice, number in cast:
             ranking_counts[choice] += number
-        ballot_set = election(rules, options, voters, ranking_counts.items(), question)
-        return _file(
-            f"{short}.blt",
-            write_blt(options, rules.places, question, ranked, ballot_set.withdrawn),
+        ballot_set = make_ballot_set(rules, options, eligible_voters, ranking_counts.items(), question)
+        return _make_export(
+            f"{short_id}.blt",
+            format_blt(options, rules.places, question, ranked, ballot_set.withdrawn),
             ballot_set,
             arguments,
             sources,
@@ -97,7 +97,11 @@ def vote_file(
     return None
 
 
-def _file(name: str, text: str, votes: BallotSet, rule: list[str], sources: Sequence[str]) -> VoteFile:
+def _make_export(
+    filename: str, content: str, ballot_set: BallotSet, rule_arguments: list[str], sources: Sequence[str]
+) -> BallotExport:
     source_arguments = [part for source in sources for part in ("--source", source)]
-    command = shlex.join(["convenor", "count", name, "--rule", *rule, *source_arguments])
-    return VoteFile(name, text, command, votes, count(votes, rule[0], sources))
+    command = shlex.join(["convenor", "count", filename, "--rule", *rule_arguments, *source_arguments])
+    return BallotExport(
+        filename, content, command, ballot_set, count_by_rule(ballot_set, rule_arguments[0], sources)
+    )

@@ -20,21 +20,30 @@ from contextlib import suppress
 from typing import Final
 
 from bot.models.arguments import join_list, split_list
-from commands.polls.rules.methods import ABSTAIN, FISTS, LIVE, NO, STEPS, YES, BallotType, VotingMethod
+from commands.polls.rules.methods import (
+    ABSTAIN,
+    CAN_LIVE_WITH,
+    FIST_STEPS,
+    GRADIENT_STEPS,
+    NO,
+    YES,
+    BallotType,
+    VotingMethod,
+)
 from commands.polls.rules.options import (
-    ChoiceFault,
+    ChoiceErrorCode,
     InvalidChoiceError,
     get_option_number,
-    is_answer,
-    labelled,
-    numbered,
-    option,
-    plainly,
-    several,
+    list_option_choices,
+    match_labels,
+    matches_fixed_choice,
+    normalize_loosely,
+    parse_option,
+    parse_option_list,
 )
 from commands.polls.rules.poll_rules import PollRules
-from commands.polls.rules.rankings import read_ranking
-from commands.polls.rules.scores import read_marks
+from commands.polls.rules.rankings import parse_ranking
+from commands.polls.rules.scores import parse_ratings
 
 
 def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
@@ -46,90 +55,94 @@ def list_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ..
     method = rules.method
     if method in (VotingMethod.HUM, VotingMethod.AVAILABILITY):
         return tuple(f"#{number}" for number in range(1, len(options) + 1))
-    choices = numbered(options) if method.has_options else method.traits.answers
+    choices = list_option_choices(options) if method.has_options else method.traits.choices
     if rules.confirms:
         choices = (*choices[: len(options)], NO, *choices[len(options) :])
     return tuple(choice for choice in choices if choice != ABSTAIN) if rules.no_abstaining else choices
 
 
-def picks(choice: str) -> tuple[str, ...]:
+def split_choice(choice: str) -> tuple[str, ...]:
     """Split a stored choice into its individual choices: `#1|#3` gives `#1` and `#3`."""
     return tuple(choice.split("|"))
 
 
-def read_choice(rules: PollRules, options: Sequence[str], typed: str) -> str:
+def parse_choice(rules: PollRules, options: Sequence[str], text: str) -> str:
     """Parse typed text or a button payload into a stored choice.
 
     Raises:
         InvalidChoiceError: The text is not a valid ballot under these rules.
     """
     valid_choices = list_choices(rules, options)
-    if not typed.strip():
-        raise InvalidChoiceError(typed, ChoiceFault.EMPTY, valid_choices)
+    if not text.strip():
+        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, valid_choices)
     try:
-        choice = _read_approvals(options, typed) if rules.confirms else _read(rules.method, options, typed)
+        choice = (
+            _parse_uncontested(options, text)
+            if rules.confirms
+            else _parse_by_ballot_type(rules.method, options, text)
+        )
     except InvalidChoiceError as error:
         if ABSTAIN in valid_choices or ABSTAIN not in error.candidates:
             raise
         others = tuple(candidate for candidate in error.candidates if candidate != ABSTAIN)
-        raise InvalidChoiceError(error.typed, error.fault, others) from None
+        raise InvalidChoiceError(error.text, error.code, others) from None
     if choice == ABSTAIN and ABSTAIN not in valid_choices:
-        raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, valid_choices)
+        raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, valid_choices)
     return choice
 
 
-def _read(method: VotingMethod, options: Sequence[str], typed: str) -> str:
-    match method.traits.form:
-        case BallotType.ANSWER:
-            return _word(method, typed, options if method is VotingMethod.GRADIENTS else ())
-        case BallotType.OPTION if "|" in typed:
-            raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, numbered(options))
-        case BallotType.OPTION:
-            return option(options, typed)
-        case BallotType.OPTIONS:
-            return _several(options, typed)
+def _parse_by_ballot_type(method: VotingMethod, options: Sequence[str], text: str) -> str:
+    match method.traits.ballot_type:
+        case BallotType.FIXED_CHOICE:
+            return _parse_fixed_choice(method, text, options if method is VotingMethod.GRADIENTS else ())
+        case BallotType.SINGLE_OPTION if "|" in text:
+            raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, list_option_choices(options))
+        case BallotType.SINGLE_OPTION:
+            return parse_option(options, text)
+        case BallotType.MULTIPLE_OPTIONS:
+            return _parse_approvals(options, text)
         case BallotType.RANKING:
-            return read_ranking(options, typed)
-        case BallotType.MARKS:
-            return read_marks(method, options, typed)
+            return parse_ranking(options, text)
+        case BallotType.RATINGS:
+            return parse_ratings(method, options, text)
 
 
-def _read_approvals(options: Sequence[str], typed: str) -> str:
+def _parse_uncontested(options: Sequence[str], text: str) -> str:
     """Parse a ballot in an uncontested election, where yes approves all candidates and no approves none."""
-    if typed == NO or not labelled(options, typed):
-        if is_answer(typed, YES):
-            return "|".join(numbered(options)[: len(options)])
-        if is_answer(typed, NO):
+    if text == NO or not match_labels(options, text):
+        if matches_fixed_choice(text, YES):
+            return "|".join(list_option_choices(options)[: len(options)])
+        if matches_fixed_choice(text, NO):
             return NO
-    if NO in split_list(typed):  # "None of them" was ticked beside a name.
-        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, ())
-    return _several(options, typed)
+    if NO in split_list(text):  # "None of them" was ticked beside a name.
+        raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, ())
+    return _parse_approvals(options, text)
 
 
-def _word(method: VotingMethod, typed: str, labels: Sequence[str]) -> str:
+def _parse_fixed_choice(method: VotingMethod, text: str, labels: Sequence[str]) -> str:
     """Parse one of the method's fixed choices. `labels` are the poll's custom names for them, if any."""
-    choices = method.traits.answers
-    if typed in choices:
-        return typed
-    if matches := labelled(labels, typed):
+    choices = method.traits.choices
+    if text in choices:
+        return text
+    if matches := match_labels(labels, text):
         return choices[get_option_number(matches[0]) - 1]
     for choice in choices:
-        if plainly(typed) == _OTHER_NAMES.get(choice) or is_answer(typed, choice):
+        if normalize_loosely(text) == _DISPLAY_NAMES.get(choice) or matches_fixed_choice(text, choice):
             return choice
-    raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, choices)
+    raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, choices)
 
 
-def _several(options: Sequence[str], typed: str) -> str:
-    approved = {*several(options, typed)}
+def _parse_approvals(options: Sequence[str], text: str) -> str:
+    approved = {*parse_option_list(options, text)}
     if not approved:
-        raise InvalidChoiceError(typed, ChoiceFault.EMPTY, numbered(options))
+        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, list_option_choices(options))
     if ABSTAIN in approved and len(approved) > 1:
-        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, tuple(sorted(approved)))
+        raise InvalidChoiceError(text, ChoiceErrorCode.TOO_MANY, tuple(sorted(approved)))
     return "|".join(sorted(approved, key=get_option_number))
 
 
-def read_vote(
-    rules: PollRules, options: Sequence[str], typed: str, before: str = "", place: int = 1
+def parse_vote(
+    rules: PollRules, options: Sequence[str], text: str, previous_choice: str = "", start_rank: int = 1
 ) -> tuple[str, str]:
     """Parse a vote leniently, accepting `2 1 3` as a list and ignoring repeats of an option in a list.
 
@@ -143,46 +156,46 @@ def read_vote(
         InvalidChoiceError: The text is not a valid ballot under these rules.
     """
     is_ranked = rules.method is VotingMethod.RANKED
-    if re.fullmatch(_NUMBERS, typed.strip()) and (
-        is_ranked or rules.method.traits.form is BallotType.OPTIONS
+    if re.fullmatch(_NUMBER_LIST, text.strip()) and (
+        is_ranked or rules.method.traits.ballot_type is BallotType.MULTIPLE_OPTIONS
     ):
-        typed = join_list(typed.split())  # `2 1 3`
+        text = join_list(text.split())  # `2 1 3`
     duplicate = ""
     try:
-        choice = read_choice(rules, options, typed)
+        choice = parse_choice(rules, options, text)
     except InvalidChoiceError as error:
-        if error.fault is not ChoiceFault.TWICE or (is_ranked and {">", "="} & {*typed}):
+        if error.code is not ChoiceErrorCode.DUPLICATE or (is_ranked and {">", "="} & {*text}):
             raise
         duplicate = error.candidates[0]
-        choice = read_choice(rules, options, _once(options, typed))
-    if is_ranked and place > 1:
-        choice = ">".join((*before.split(">")[: place - 1], choice))
+        choice = parse_choice(rules, options, _remove_duplicates(options, text))
+    if is_ranked and start_rank > 1:
+        choice = ">".join((*previous_choice.split(">")[: start_rank - 1], choice))
     return choice, duplicate if is_ranked else ""
 
 
-def split_vote(rules: PollRules, options: Sequence[str], typed: str) -> tuple[str, str]:
+def split_vote(rules: PollRules, options: Sequence[str], text: str) -> tuple[str, str]:
     """Split a text such as `no, too early` into the longest leading vote and the remaining words.
 
     The result only fills in a ballot for the voter to review. The vote is "" if the text does not begin with one.
     """
-    words = re.sub(r"([，。；！])(?=\S)", r"\1 ", typed, count=1).split()
+    words = re.sub(r"([，。；！])(?=\S)", r"\1 ", text, count=1).split()
     for length in range(min(len(words), _MAX_VOTE_WORDS), 0, -1):
         with suppress(InvalidChoiceError):
-            return read_vote(rules, options, " ".join(words[:length]))[0], " ".join(words[length:])
-    return "", typed
+            return parse_vote(rules, options, " ".join(words[:length]))[0], " ".join(words[length:])
+    return "", text
 
 
-def _once(options: Sequence[str], typed: str) -> str:
+def _remove_duplicates(options: Sequence[str], text: str) -> str:
     """Keep only the first mention of each option in a list."""
     first: dict[str, str] = {}
-    for part in split_list(typed):
-        first.setdefault(option(options, part.rpartition("=")[0] or part), part)
+    for part in split_list(text):
+        first.setdefault(parse_option(options, part.rpartition("=")[0] or part), part)
     return join_list(first.values())
 
 
 _MAX_VOTE_WORDS: Final = 40
-_OTHER_NAMES: Final = {LIVE: "i can live with it"} | {
-    step: step.rpartition("-")[2] for step in (*STEPS, *FISTS)
+_DISPLAY_NAMES: Final = {CAN_LIVE_WITH: "i can live with it"} | {
+    step: step.rpartition("-")[2] for step in (*GRADIENT_STEPS, *FIST_STEPS)
 }
 """Ballot labels of the choices that are stored under a different name."""
-_NUMBERS: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"
+_NUMBER_LIST: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"

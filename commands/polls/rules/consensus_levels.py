@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from typing import Final
 
-_ADOPTS: Final = ("consensus", "rough consensus", "full consensus", "unanimity", "adopted")
-_REJECTS: Final = ("no consensus", "no rough consensus", "divergence", "minority view", "not adopted")
+_ADOPTING: Final = ("consensus", "rough consensus", "full consensus", "unanimity", "adopted")
+_REJECTING: Final = ("no consensus", "no rough consensus", "divergence", "minority view", "not adopted")
 
 
-def meaning(outcome: str) -> bool | None:
+def is_adopting_designation(designation: str) -> bool | None:
     """Return whether a designation adopts the proposal, or None if it leaves that open, as "dissent" does."""
-    if outcome in _ADOPTS:
+    if designation in _ADOPTING:
         return True
-    return False if outcome in _REJECTS else None
+    return False if designation in _REJECTING else None

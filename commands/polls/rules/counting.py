@@ -10,24 +10,24 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from commands.polls.rules import totals
-from commands.polls.rules.elections import Elected, elect
-from commands.polls.rules.houses import lacking
-from commands.polls.rules.methods import ABSTAIN, NEUTRAL, NO, OBJECT, YES, VotingMethod
+from commands.polls.rules.elections import ElectionResult, count_election
+from commands.polls.rules.houses import list_failing_houses
+from commands.polls.rules.methods import ABSTAIN, NEUTRAL_CHOICES, NO, OBJECT, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules, RollSize
-from commands.polls.rules.quorum import NONE_APART, Apart
-from commands.polls.rules.results import BallotCount, Objections, PollResult, ResultRow
-from commands.polls.rules.secrecy import merged, published
+from commands.polls.rules.quorum import NO_EXCLUSIONS, QuorumExclusions
+from commands.polls.rules.results import BallotCount, ObjectionCounts, PollResult, ResultRow
+from commands.polls.rules.secrecy import list_anonymous_ballots, merge_small_groups
 from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase
 from commands.polls.rules.verdict import ResultReason, Verdict
 
 
-def tally(
+def count_poll(
     rules: PollRules,
     options: Sequence[str],
     roll: Sequence[RollSize],
     counts: Iterable[BallotCount],
-    objections: Objections | None = None,
-    apart: Apart = NONE_APART,
+    objections: ObjectionCounts | None = None,
+    exclusions: QuorumExclusions = NO_EXCLUSIONS,
 ) -> PollResult:
     """Count a poll's ballots and return its result.
 
@@ -47,23 +47,27 @@ def tally(
         ValueError: The ballots do not match the voter roll.
     """
     ballot_counts = tuple(counts)
-    overall = totals.overall(rules, options, roll, ballot_counts, apart)
-    group_rows = totals.by_group(rules, options, roll, ballot_counts)
+    overall = totals.make_overall_row(rules, options, roll, ballot_counts, exclusions)
+    group_rows = totals.make_group_rows(rules, options, roll, ballot_counts)
     merged_row: ResultRow | None = None
     if rules.secret and rules.method is not VotingMethod.HUM:
-        group_rows, merged_row = merged(group_rows)
+        group_rows, merged_row = merge_small_groups(group_rows)
         if overall.withheld:
             merged_row = None
     if objections is None:
-        objections = Objections(overall.count(OBJECT))
+        objections = ObjectionCounts(overall.count(OBJECT))
     election_result = None
     if rules.method is VotingMethod.RANKED:
-        election_result = elect(rules, options, overall.seats, totals.rankings(rules, ballot_counts))
-    result = judge(rules, overall, group_rows, merged_row, objections, elected=election_result)
-    return replace(result, published=published(ballot_counts) if rules.publish else ())
+        election_result = count_election(
+            rules, options, overall.voters, totals.count_rankings(rules, ballot_counts)
+        )
+    result = determine_result(
+        rules, overall, group_rows, merged_row, objections, election_result=election_result
+    )
+    return replace(result, published=list_anonymous_ballots(ballot_counts) if rules.publish else ())
 
 
-def with_objectors(
+def adjust_for_objectors(
     rules: PollRules, counts: Iterable[BallotCount], objectors: Iterable[BallotCount]
 ) -> tuple[BallotCount, ...]:
     """Adjust the ballot counts so that nobody who raised or supports an open objection counts in favour.
@@ -77,11 +81,11 @@ def with_objectors(
     for row in counts:
         votes[row.stakeholder, row.choice, row.affiliation] += row.ballots
     for row in objectors:
-        if OBJECT in traits.answers:
+        if OBJECT in traits.choices:
             replacement = OBJECT
         elif not row.choice:
-            replacement = NO if NO in traits.answers else ABSTAIN
-        elif row.choice in traits.favour:
+            replacement = NO if NO in traits.choices else ABSTAIN
+        elif row.choice in traits.in_favor:
             replacement = ABSTAIN
         else:
             continue
@@ -95,15 +99,15 @@ def with_objectors(
     )
 
 
-def judge(
+def determine_result(
     rules: PollRules,
     overall: ResultRow,
-    lines: tuple[ResultRow, ...],
-    together: ResultRow | None,
-    objections: Objections,
+    group_rows: tuple[ResultRow, ...],
+    merged_row: ResultRow | None,
+    objections: ObjectionCounts,
     *,
-    elected: Elected | None = None,
-    taken: str = "",
+    election_result: ElectionResult | None = None,
+    drawn_winner: str = "",
 ) -> PollResult:
     """Apply the quorums, vetoes and thresholds to vote totals and return the result.
 
@@ -119,42 +123,50 @@ def judge(
         drawn_winner: The tied option that a draw selected, if any.
     """
     if rules.confirms:
-        return _judge_each(rules, overall, lines, together)
+        return _determine_uncontested_result(rules, overall, group_rows, merged_row)
     method = rules.method
-    leaders = (taken,) if taken else _leaders(method, overall)
+    leaders = (drawn_winner,) if drawn_winner else _list_leaders(method, overall)
     in_favor = leaders if len(leaders) == 1 or not method.has_options else ()
-    overall = _tested(rules.threshold, overall, in_favor)
-    lines = tuple(_tested(rules.group_threshold, row, in_favor) if row.stakeholder else row for row in lines)
-    together = together and _tested(rules.group_threshold, together, in_favor)
+    overall = _apply_threshold(rules.threshold, overall, in_favor)
+    group_rows = tuple(
+        _apply_threshold(rules.group_threshold, row, in_favor) if row.stakeholder else row
+        for row in group_rows
+    )
+    merged_row = merged_row and _apply_threshold(rules.group_threshold, merged_row, in_favor)
     base_verdict = Verdict(
         case=ResultReason.PASSED,
         voted=overall.voted,
-        seats=overall.seats,
-        yes=overall.votes(method.traits.favour),
-        no=overall.base(ThresholdBase.VOTING) - overall.votes(method.traits.favour)
-        if method.traits.favour and not overall.withheld
+        seats=overall.voters,
+        yes=overall.sum_votes(method.traits.in_favor),
+        no=overall.count_base(ThresholdBase.VOTING) - overall.sum_votes(method.traits.in_favor)
+        if method.traits.in_favor and not overall.withheld
         else 0,
-        abstained=overall.votes(tuple(NEUTRAL)),
-        settled=objections.settled,
+        abstained=overall.sum_votes(tuple(NEUTRAL_CHOICES)),
+        settled=objections.resolved,
         overruled=objections.overruled,
     )
-    verdict = _too_few(rules, base_verdict, overall, lines)
-    verdict = verdict or _stopped(rules, base_verdict, overall, leaders, objections.count)
-    if verdict is None and elected is not None:
-        base_verdict = replace(base_verdict, preferred=elected.preferred)
-        verdict = _elected(base_verdict, elected, blank=overall.voted == overall.count(ABSTAIN))
-    if verdict is None and method.traits.decides:
-        visible_rows = (*(row for row in lines if not row.withheld), *((together,) if together else ()))
-        verdict = _not_enough(rules, base_verdict, overall, visible_rows, leaders)
-    verdict = verdict or _came_out(method, base_verdict, overall, leaders)
+    verdict = _check_participation(rules, base_verdict, overall, group_rows)
+    verdict = verdict or _check_blocks_and_ties(rules, base_verdict, overall, leaders, objections.open)
+    if verdict is None and election_result is not None:
+        base_verdict = replace(base_verdict, preferred=election_result.against_default)
+        verdict = _make_election_verdict(
+            base_verdict, election_result, blank=overall.voted == overall.count(ABSTAIN)
+        )
+    if verdict is None and method.traits.is_decisive:
+        visible_rows = (
+            *(row for row in group_rows if not row.withheld),
+            *((merged_row,) if merged_row else ()),
+        )
+        verdict = _check_thresholds(rules, base_verdict, overall, visible_rows, leaders)
+    verdict = verdict or _make_final_verdict(method, base_verdict, overall, leaders)
     winners = tuple(choice for choice, _ in verdict.answers[: verdict.winners])
-    if elected is not None and verdict.case is ResultReason.TIE:
-        winners = elected.winners
-    passed = verdict.case in _PASSING and overall.voted >= overall.turnout
-    return PollResult(method, passed, winners, verdict, overall, lines, together)
+    if election_result is not None and verdict.case is ResultReason.TIE:
+        winners = election_result.winners
+    passed = verdict.case in _PASSING_REASONS and overall.voted >= overall.turnout
+    return PollResult(method, passed, winners, verdict, overall, group_rows, merged_row)
 
 
-_PASSING = (
+_PASSING_REASONS = (
     ResultReason.PASSED,
     ResultReason.AGREED,
     ResultReason.MOST_VOTES,
@@ -163,8 +175,8 @@ _PASSING = (
 )
 
 
-def _judge_each(
-    rules: PollRules, overall: ResultRow, lines: tuple[ResultRow, ...], together: ResultRow | None
+def _determine_uncontested_result(
+    rules: PollRules, overall: ResultRow, group_rows: tuple[ResultRow, ...], merged_row: ResultRow | None
 ) -> PollResult:
     """Decide an uncontested election by a separate yes/no vote on each candidate.
 
@@ -179,12 +191,12 @@ def _judge_each(
             no = row.voted - row.uncounted - yes - abstained
             return row if row.withheld else replace(row, counts=((YES, yes), (NO, no), (ABSTAIN, abstained)))
 
-        return judge(
+        return determine_result(
             as_vote,
             as_yes_no(overall),
-            tuple(map(as_yes_no, lines)),
-            together and as_yes_no(together),
-            Objections(),
+            tuple(map(as_yes_no, group_rows)),
+            merged_row and as_yes_no(merged_row),
+            ObjectionCounts(),
         )
 
     ignored = {NO, ABSTAIN, *(f"#{number}" for number in rules.withdrawn.split())}
@@ -192,7 +204,7 @@ def _judge_each(
         (count for count in overall.counts if count[0] not in ignored), key=lambda count: -count[1]
     )
     verdict, approved = replace(determine_candidate("").verdict, yes=0, no=0), []
-    if not verdict.no_result:
+    if not verdict.has_no_result:
         approved = [
             count for count in counts if determine_candidate(count[0]).verdict.case is ResultReason.PASSED
         ]
@@ -203,158 +215,178 @@ def _judge_each(
         )
     passed = bool(approved) and overall.voted >= overall.turnout
     return PollResult(
-        rules.method, passed, tuple(choice for choice, _ in approved), verdict, overall, lines, together
+        rules.method,
+        passed,
+        tuple(choice for choice, _ in approved),
+        verdict,
+        overall,
+        group_rows,
+        merged_row,
     )
 
 
-def _leaders(method: VotingMethod, overall: ResultRow) -> tuple[str, ...]:
+def _list_leaders(method: VotingMethod, overall: ResultRow) -> tuple[str, ...]:
     """List the choices that must meet the threshold: those in favour, or the options with the most votes."""
     if not method.has_options:
-        return method.traits.favour
+        return method.traits.in_favor
     option_counts = [(choice, votes) for choice, votes in overall.counts if choice != ABSTAIN]
     max_votes = max((votes for _, votes in option_counts), default=0)
     return tuple(choice for choice, votes in option_counts if votes == max_votes)
 
 
-def _tested(threshold: Threshold | None, line: ResultRow, favour: tuple[str, ...]) -> ResultRow:
+def _apply_threshold(threshold: Threshold | None, row: ResultRow, in_favor: tuple[str, ...]) -> ResultRow:
     """Record in the row whether it meets the threshold. A stakeholder group that took no side is exempt."""
-    if not threshold or not favour or line.withheld:
-        return line
-    base = line.base(threshold.of)
-    if line.stakeholder is not None and not base:
-        return replace(line, enough=None)
-    return replace(line, enough=threshold.met(line.votes(favour), base))
+    if not threshold or not in_favor or row.withheld:
+        return row
+    base = row.count_base(threshold.base)
+    if row.stakeholder is not None and not base:
+        return replace(row, enough=None)
+    return replace(row, enough=threshold.is_met(row.sum_votes(in_favor), base))
 
 
-def _too_few(
-    rules: PollRules, counted: Verdict, overall: ResultRow, lines: Sequence[ResultRow]
+def _check_participation(
+    rules: PollRules, base_verdict: Verdict, overall: ResultRow, group_rows: Sequence[ResultRow]
 ) -> Verdict | None:
     """Return a verdict if participation alone settles the poll, otherwise None.
 
     Silence does not count as assent if everyone is absent.
     """
     if not overall.voted and rules.unanswered:
-        return replace(counted, case=ResultReason.AGREED)
-    if not overall.voted and not (rules.assents and overall.available and not overall.turnout):
-        return replace(counted, case=ResultReason.NOBODY_VOTED)
+        return replace(base_verdict, case=ResultReason.AGREED)
+    if not overall.voted and not (rules.silence_is_assent and overall.available and not overall.turnout):
+        return replace(base_verdict, case=ResultReason.NOBODY_VOTED)
     # Even a non-binding result would reveal how individuals voted.
     if overall.withheld and overall.turnout >= overall.quorum:
-        return replace(counted, case=ResultReason.WITHHELD, needed=overall.turnout)
+        return replace(base_verdict, case=ResultReason.WITHHELD, needed=overall.turnout)
     # A facilitator cannot determine the outcome without the decision quorum.
-    if not rules.method.traits.decides and overall.voted < overall.turnout:
-        return replace(counted, case=ResultReason.QUORUM, needed=overall.turnout)
+    if not rules.method.traits.is_decisive and overall.voted < overall.turnout:
+        return replace(base_verdict, case=ResultReason.NO_QUORUM, needed=overall.turnout)
     if overall.voted < overall.quorum:
-        return replace(counted, case=ResultReason.QUORUM, needed=overall.quorum)
-    if counted.abstained > rules.most_abstaining * overall.voted:
-        return replace(counted, case=ResultReason.POSTPONED)
-    if inquorate_groups := tuple(row.stakeholder or "" for row in lines if row.voted < row.quorum):
+        return replace(base_verdict, case=ResultReason.NO_QUORUM, needed=overall.quorum)
+    if base_verdict.abstained > rules.most_abstaining * overall.voted:
+        return replace(base_verdict, case=ResultReason.POSTPONED)
+    if inquorate_groups := tuple(row.stakeholder or "" for row in group_rows if row.voted < row.quorum):
         return replace(
-            counted, case=ResultReason.GROUP_QUORUM, groups=inquorate_groups, missed=len(inquorate_groups)
+            base_verdict,
+            case=ResultReason.NO_GROUP_QUORUM,
+            groups=inquorate_groups,
+            missed=len(inquorate_groups),
         )
-    groups = [row for row in lines if row.stakeholder and (row.available or row.voted)]
+    groups = [row for row in group_rows if row.stakeholder and (row.available or row.voted)]
     voted, needed = sum(row.voted > 0 for row in groups), min(rules.groups, len(groups))
     if voted < needed:
-        return replace(counted, case=ResultReason.TOO_FEW_GROUPS, voted_groups=voted, needed=needed)
+        return replace(base_verdict, case=ResultReason.TOO_FEW_GROUPS, voted_groups=voted, needed=needed)
     return None
 
 
-def _stopped(
-    rules: PollRules, counted: Verdict, overall: ResultRow, leaders: tuple[str, ...], objections: int
+def _check_blocks_and_ties(
+    rules: PollRules, base_verdict: Verdict, overall: ResultRow, leaders: tuple[str, ...], objections: int
 ) -> Verdict | None:
     """Return a verdict if an objection or veto blocks the poll, or several options tie for the lead."""
-    blocking_choices = rules.method.traits.stops
+    blocking_choices = rules.method.traits.blocking
     if OBJECT in blocking_choices:
-        return replace(counted, case=ResultReason.OBJECTED, objections=objections) if objections else None
-    if blocking_votes := overall.votes(blocking_choices):
-        return replace(counted, case=ResultReason.BLOCKED, objections=blocking_votes)
+        return (
+            replace(base_verdict, case=ResultReason.OBJECTED, objections=objections) if objections else None
+        )
+    if blocking_votes := overall.sum_votes(blocking_choices):
+        return replace(base_verdict, case=ResultReason.BLOCKED, objections=blocking_votes)
     can_tie = rules.method in (VotingMethod.CHOICE, VotingMethod.APPROVAL, VotingMethod.SCORE)
     if can_tie and len(leaders) > 1:
         answers = tuple((choice, overall.count(choice)) for choice in leaders)
-        return replace(counted, case=ResultReason.TIE, answers=answers)
+        return replace(base_verdict, case=ResultReason.TIE, answers=answers)
     return None
 
 
-def _elected(counted: Verdict, elected: Elected, *, blank: bool) -> Verdict:
-    if elected.tied:
+def _make_election_verdict(base_verdict: Verdict, election_result: ElectionResult, *, blank: bool) -> Verdict:
+    if election_result.tied:
         votes = 0 if blank else None
         return replace(
-            counted, case=ResultReason.TIE, answers=tuple((option, votes) for option in elected.tied)
+            base_verdict,
+            case=ResultReason.TIE,
+            answers=tuple((option, votes) for option in election_result.tied),
         )
-    answers = tuple((option, None) for option in (*elected.winners, *elected.others))
-    case = ResultReason.DEFAULT if elected.nothing else ResultReason.RANKED
+    answers = tuple((option, None) for option in (*election_result.winners, *election_result.runners_up))
+    case = ResultReason.DEFAULT_OPTION_WON if election_result.default_won else ResultReason.RANKED
     return replace(
-        counted,
+        base_verdict,
         case=case,
         answers=answers,
-        winners=len(elected.winners),
-        equal=elected.equal,
-        passed_over=elected.passed_over,
+        winners=len(election_result.winners),
+        equal=election_result.tied_with_previous,
+        passed_over=election_result.passed_over,
     )
 
 
-def _not_enough(
+def _check_thresholds(
     rules: PollRules,
-    counted: Verdict,
+    base_verdict: Verdict,
     overall: ResultRow,
-    lines: Sequence[ResultRow],
+    group_rows: Sequence[ResultRow],
     leaders: tuple[str, ...],
 ) -> Verdict | None:
     """Return a verdict if support is insufficient, overall or in a stakeholder group, otherwise None."""
     if rules.method is VotingMethod.HOUSES:
-        houses = [row for row in lines if row.stakeholder and row.seats]
-        failing_houses = lacking(rules.houses, houses) if houses else ()
+        houses = [row for row in group_rows if row.stakeholder and row.voters]
+        failing_houses = list_failing_houses(rules.houses, houses) if houses else ()
         if houses and not failing_houses:
             return None
-        return _groups_against(counted, failing_houses, len(houses))
-    if against := [row for row in lines if row.enough is False]:
-        tested_groups = sum(row.enough is not None for row in lines)
-        return _groups_against(counted, against, tested_groups, by_majority=rules.group_threshold == MAJORITY)
-    votes, threshold = overall.votes(leaders), rules.threshold
-    silent = overall.available - overall.voted if rules.assents else 0
+        return _make_groups_verdict(base_verdict, failing_houses, len(houses))
+    if against := [row for row in group_rows if row.enough is False]:
+        tested_groups = sum(row.enough is not None for row in group_rows)
+        return _make_groups_verdict(
+            base_verdict, against, tested_groups, by_majority=rules.group_threshold == MAJORITY
+        )
+    votes, threshold = overall.sum_votes(leaders), rules.threshold
+    silent = overall.available - overall.voted if rules.silence_is_assent else 0
     needed = rules.least if votes + silent < rules.least else 0
     if threshold and overall.enough is False and (threshold != MAJORITY or rules.method.has_options):
-        needed = max(needed, threshold.needed(overall.base(threshold.of)))
+        needed = max(needed, threshold.count_required_votes(overall.count_base(threshold.base)))
     if needed and rules.method.has_options:
         return replace(
-            counted, case=ResultReason.NOT_ENOUGH, needed=needed, answers=_most_first(overall, leaders)
+            base_verdict,
+            case=ResultReason.LEADER_BELOW_THRESHOLD,
+            needed=needed,
+            answers=_sort_by_votes(overall, leaders),
         )
     if needed:
-        return replace(counted, case=ResultReason.THRESHOLD, needed=needed)
-    opposed = overall.votes(rules.method.traits.against)
-    exceeds_share = opposed > rules.most_against * overall.base(ThresholdBase.VOTING)
+        return replace(base_verdict, case=ResultReason.BELOW_THRESHOLD, needed=needed)
+    opposed = overall.sum_votes(rules.method.traits.against)
+    exceeds_share = opposed > rules.most_against * overall.count_base(ThresholdBase.VOTING)
     exceeds_number = 0 < rules.most_opposed < opposed
-    has_no_support = rules.method is VotingMethod.FIST and not votes
+    has_no_support = rules.method is VotingMethod.FIST_TO_FIVE and not votes
     if overall.enough is False or exceeds_share or exceeds_number or has_no_support:
-        return replace(counted, case=ResultReason.MINORITY)
+        return replace(base_verdict, case=ResultReason.REJECTED)
     return None
 
 
-def _groups_against(
-    counted: Verdict, against: Sequence[ResultRow], asked: int, *, by_majority: bool = False
+def _make_groups_verdict(
+    base_verdict: Verdict, against: Sequence[ResultRow], tested_groups: int, *, by_majority: bool = False
 ) -> Verdict:
     names = tuple(row.stakeholder for row in against if row.stakeholder)
     return replace(
-        counted,
+        base_verdict,
         case=ResultReason.GROUPS_AGAINST,
         groups=names,
         missed=len(against),
-        asked=asked,
+        asked=tested_groups,
         by_majority=by_majority,
     )
 
 
-def _came_out(
-    method: VotingMethod, counted: Verdict, overall: ResultRow, leaders: tuple[str, ...]
+def _make_final_verdict(
+    method: VotingMethod, base_verdict: Verdict, overall: ResultRow, leaders: tuple[str, ...]
 ) -> Verdict:
-    if not method.traits.decides:
-        return replace(counted, case=ResultReason.TO_DECLARE)
+    if not method.traits.is_decisive:
+        return replace(base_verdict, case=ResultReason.NEEDS_DETERMINATION)
     if method.has_options:
         case = ResultReason.MOST_POINTS if method is VotingMethod.SCORE else ResultReason.MOST_VOTES
-        return replace(counted, case=case, answers=_most_first(overall, leaders), winners=1)
-    return replace(counted, case=ResultReason.AGREED) if OBJECT in method.traits.stops else counted
+        return replace(base_verdict, case=case, answers=_sort_by_votes(overall, leaders), winners=1)
+    return (
+        replace(base_verdict, case=ResultReason.AGREED) if OBJECT in method.traits.blocking else base_verdict
+    )
 
 
-def _most_first(overall: ResultRow, leaders: tuple[str, ...]) -> tuple[tuple[str, int | None], ...]:
+def _sort_by_votes(overall: ResultRow, leaders: tuple[str, ...]) -> tuple[tuple[str, int | None], ...]:
     """Sort the options by votes or points, descending. Ties list the leader first, then the lower number."""
     counts = [(choice, number) for choice, number in overall.counts if choice != ABSTAIN]
     return tuple(sorted(counts, key=lambda count: (-count[1], count[0] not in leaders)))

@@ -9,64 +9,68 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from commands.polls.rules.counting import judge
-from commands.polls.rules.elections import elect
+from commands.polls.rules.counting import determine_result
+from commands.polls.rules.elections import count_election
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
-from commands.polls.rules.options import get_option_number, numbered
+from commands.polls.rules.options import get_option_number, list_option_choices
 from commands.polls.rules.poll_rules import PollRules, TallyMethod
-from commands.polls.rules.results import Objections, PollResult
+from commands.polls.rules.results import ObjectionCounts, PollResult
 from commands.polls.rules.verdict import ResultReason
 
-Rankings = tuple[tuple[str, int], ...]
+RankingCounts = tuple[tuple[str, int], ...]
 """Each counted ranking as a stored choice, with its number of ballots."""
 
 
-def to_declare(rules: PollRules, result: PollResult) -> bool:
+def needs_determination(rules: PollRules, result: PollResult) -> bool:
     """Return whether a person must determine the outcome.
 
     This applies where the votes only inform a facilitator, and to a tie that is broken by a casting vote
     (Debian Constitution, section A.5.8).
     """
     reason = result.verdict.case
-    return reason is ResultReason.TO_DECLARE or (
+    return reason is ResultReason.NEEDS_DETERMINATION or (
         reason is ResultReason.TIE and rules.counting is TallyMethod.DEBIAN
     )
 
 
-def to_draw(rules: PollRules, options: Sequence[str], result: PollResult) -> tuple[str, ...]:
+def list_draw_pool(rules: PollRules, options: Sequence[str], result: PollResult) -> tuple[str, ...]:
     """List the option keys that take part in a tie-breaking draw, in ballot order.
 
     The list is empty if there is no tie, a casting vote applies, or no draw could make the poll pass.
     """
     tied = [option_key for option_key, votes in result.verdict.answers if votes != 0]
-    if result.verdict.case is not ResultReason.TIE or not tied or to_declare(rules, result):
+    if result.verdict.case is not ResultReason.TIE or not tied or needs_determination(rules, result):
         return ()
     if rules.method is VotingMethod.RANKED:
-        return tuple(option_key for option_key in numbered(options) if option_key != ABSTAIN)
-    if any(after_draw(rules, options, result, (), (option_key,)).passed for option_key in tied):
+        return tuple(option_key for option_key in list_option_choices(options) if option_key != ABSTAIN)
+    if any(apply_draw(rules, options, result, (), (option_key,)).passed for option_key in tied):
         return tuple(sorted(tied, key=get_option_number))
     return ()
 
 
-def after_draw(
-    rules: PollRules, options: Sequence[str], result: PollResult, ballots: Rankings, taken: Sequence[str]
+def apply_draw(
+    rules: PollRules,
+    options: Sequence[str],
+    result: PollResult,
+    ballots: RankingCounts,
+    draw_order: Sequence[str],
 ) -> PollResult:
     """Return the result with its tie broken. `draw_order` lists the option keys as they were drawn."""
     election_result, winner = None, ""
     if rules.method is VotingMethod.RANKED:
-        drawn = [get_option_number(option_key) - 1 for option_key in taken]
-        election_result = elect(rules, options, result.overall.seats, ballots, drawn)
+        drawn = [get_option_number(option_key) - 1 for option_key in draw_order]
+        election_result = count_election(rules, options, result.overall.voters, ballots, drawn)
     else:
         tied = {option_key for option_key, _ in result.verdict.answers}
-        winner = next(option_key for option_key in taken if option_key in tied)
-    recounted = judge(
+        winner = next(option_key for option_key in draw_order if option_key in tied)
+    recounted = determine_result(
         rules,
         result.overall,
         result.lines,
         result.merged,
-        Objections(),
-        elected=election_result,
-        taken=winner,
+        ObjectionCounts(),
+        election_result=election_result,
+        drawn_winner=winner,
     )
     return replace(
         recounted,

@@ -8,64 +8,64 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from bot.i18n.input_words import EnglishWords, compile_localized, keyword_set
+from bot.i18n.input_words import KeywordSet, compile_localized, keyword_set
 from commands.polls.rules.ballots import list_choices
-from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, NO, OBJECT, YES, VotingMethod
-from commands.polls.rules.options import fold
+from commands.polls.rules.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YES, VotingMethod
+from commands.polls.rules.options import normalize_label
 from commands.polls.rules.poll_rules import PollRules
 
-_ASKED: Final = (
+_SUPPORTED_METHODS: Final = (
     VotingMethod.VOTE,
     VotingMethod.HOUSES,
     VotingMethod.CONSENT,
-    VotingMethod.LAZY,
-    VotingMethod.CALL,
+    VotingMethod.LAZY_CONSENSUS,
+    VotingMethod.CONSENSUS_CALL,
     VotingMethod.CHOICE,
 )
-_WORDS: Final[Mapping[str, EnglishWords]] = {
+_CHOICE_KEYWORDS: Final[Mapping[str, KeywordSet]] = {
     YES: keyword_set("yes, i vote yes, +1, agree, i agree, agreed, i approve, in favour, in favor"),
     NO: keyword_set("no, i vote no, -1, i disagree, i do not agree"),
     ABSTAIN: keyword_set("abstain, i abstain, abstention"),
     AGREE: keyword_set("agree, i agree, agreed, yes, +1"),
-    ASIDE: keyword_set("stand aside, i stand aside, stand-aside, abstain, i abstain, abstention"),
+    STAND_ASIDE: keyword_set("stand aside, i stand aside, stand-aside, abstain, i abstain, abstention"),
 }
 """Deliberately narrow, because "ok" may only acknowledge the email."""
 _BECAUSE: Final = r"[\s,;:.–—-](?={because}\b)"
 _SALUTATION: Final = r"(?:{dear}|{hello}|good (?:morning|afternoon|evening))\b.{0,40}?[,.!:\n，！：،]\s*"
-_STOP: Final = r"[,.!，。！،]"
+_CLAUSE_SEPARATOR: Final = r"[,.!，。！،]"
 """Punctuation after which the line may repeat the choice or add a sign-off."""
-_RESERVED: Final = (
+_QUALIFIER: Final = (
     r"\?|\b(?:{but}|{if}|unless|{except}|{provided}|providing|{however}|although|though|{only}|condition|conditions"
     r"|subject to|{as long as}|once|{until}|{rather}|instead|maybe|perhaps|probably|later)\b"
 )
 """Words that qualify a vote or make it conditional."""
-_DENIED: Final = r"\b(?:{no}|{not}|{never}|object|objection|{yes}|{abstain})\b|n't\b"
-_GREETING: Final = (
+_CONTRADICTION: Final = r"\b(?:{no}|{not}|{never}|object|objection|{yes}|{abstain})\b|n't\b"
+_SIGN_OFF: Final = (
     r"\b(?:(?:with )?(?:kind |best |warm |many )?(?:{regards}|wishes|greetings|{thanks})|best"
     r"|sincerely|{sent from}|get outlook)\b"
 )
-_SHORT: Final = 7
+_MAX_SIGN_OFF_LENGTH: Final = 7
 """The limit in words, or in characters for scripts that do not separate words with spaces."""
-_NAME: Final = 3
+_MAX_NAME_WORDS: Final = 3
 
 
-def written_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
+def list_email_choices(rules: PollRules, options: Sequence[str] = ()) -> tuple[str, ...]:
     """List the choices that can be cast in an email reply.
 
     The list is empty for methods that need the voting page, such as elections and multiple selections.
     """
-    if rules.method not in _ASKED:
+    if rules.method not in _SUPPORTED_METHODS:
         return ()
     return tuple(choice for choice in list_choices(rules, options) if choice != OBJECT)
 
 
-def read_written(rules: PollRules, options: Sequence[str], text: str) -> tuple[str, str] | None:
+def parse_email_vote(rules: PollRules, options: Sequence[str], text: str) -> tuple[str, str] | None:
     """Parse an email reply into a stored choice and the reason that follows it on the first line.
 
     A salutation, sign-off and signature are allowed. Return None unless the reply is unambiguously a vote.
     """
     text = text.strip()
-    if (salutation := compile_localized(_SALUTATION).match(text)) and not _takes_back(salutation[0]):
+    if (salutation := compile_localized(_SALUTATION).match(text)) and not _is_qualified(salutation[0]):
         text = text[salutation.end() :]
     line, _, remainder = text.partition("\n")
     answer, reason = line, ""
@@ -73,54 +73,70 @@ def read_written(rules: PollRules, options: Sequence[str], text: str) -> tuple[s
         answer, reason = line[: because.start()], line[because.end() :]
     clauses = [
         part
-        for clause in compile_localized(_STOP).split(answer)
+        for clause in compile_localized(_CLAUSE_SEPARATOR).split(answer)
         if (part := clause.strip(" *_;:").rstrip(" –—-"))
     ]
     sign_off_index = next(
-        (index for index, part in enumerate(clauses) if compile_localized(_GREETING).match(fold(part))),
+        (
+            index
+            for index, part in enumerate(clauses)
+            if compile_localized(_SIGN_OFF).match(normalize_label(part))
+        ),
         len(clauses),
     )
     matches = [
         choice
-        for choice in written_choices(rules, options)
-        if sign_off_index and all(_says(choice, fold(part)) for part in clauses[:sign_off_index])
+        for choice in list_email_choices(rules, options)
+        if sign_off_index
+        and all(_matches_choice(choice, normalize_label(part)) for part in clauses[:sign_off_index])
     ]
     if (
         len(matches) != 1
-        or compile_localized(_RESERVED).search(fold(reason))
-        or not all(map(_only_signs, clauses[sign_off_index:]))
-        or not all(map(_only_greets, remainder.splitlines()))
+        or compile_localized(_QUALIFIER).search(normalize_label(reason))
+        or not all(map(_is_inline_sign_off, clauses[sign_off_index:]))
+        or not all(map(_is_signature_line, remainder.splitlines()))
     ):
         return None
     return matches[0], reason.strip()
 
 
-def _takes_back(words: str) -> bool:
-    return any(compile_localized(pattern).search(fold(words)) for pattern in (_RESERVED, _DENIED))
+def _is_qualified(text: str) -> bool:
+    return any(
+        compile_localized(pattern).search(normalize_label(text)) for pattern in (_QUALIFIER, _CONTRADICTION)
+    )
 
 
-def _only_signs(words: str) -> bool:
+def _is_inline_sign_off(text: str) -> bool:
     """Return whether a clause after the choice is only a sign-off or a name, unlike "will read it"."""
-    others = compile_localized(rf"{_GREETING}|\b(?:and|all)\b").sub("", words).split()
-    return _only_greets(words) and len(others) <= _NAME and not any(word[0].islower() for word in others)
+    others = compile_localized(rf"{_SIGN_OFF}|\b(?:and|all)\b").sub("", text).split()
+    return (
+        _is_signature_line(text)
+        and len(others) <= _MAX_NAME_WORDS
+        and not any(word[0].islower() for word in others)
+    )
 
 
-def _says(choice: str, said: str) -> bool:
+def _matches_choice(choice: str, clause: str) -> bool:
     if choice.startswith("#"):
-        return said.strip("#)") == choice[1:]
-    return said in _WORDS.get(choice, ())
+        return clause.strip("#)") == choice[1:]
+    return clause in _CHOICE_KEYWORDS.get(choice, ())
 
 
-def _only_greets(line: str) -> bool:
+def _is_signature_line(line: str) -> bool:
     """Return whether a line below the vote is only a sign-off, a name or an address.
 
     Names are capitalised, whereas most words of a sentence are not. In a script without case, the line must
     be short.
     """
-    normalized, words = fold(line), line.split()
-    if _takes_back(line):
+    normalized, words = normalize_label(line), line.split()
+    if _is_qualified(line):
         return False
-    if len(words) <= 1 or (len(words) <= _SHORT and compile_localized(_GREETING).search(normalized)):
-        return sum(letter.isalpha() and letter.lower() == letter.upper() for letter in line) <= _SHORT
+    if len(words) <= 1 or (
+        len(words) <= _MAX_SIGN_OFF_LENGTH and compile_localized(_SIGN_OFF).search(normalized)
+    ):
+        return (
+            sum(letter.isalpha() and letter.lower() == letter.upper() for letter in line)
+            <= _MAX_SIGN_OFF_LENGTH
+        )
     lowercase_words = sum(word[:1].isalpha() and not word[:1].isupper() for word in words)
     return lowercase_words * 2 < len(words)

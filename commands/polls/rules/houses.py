@@ -14,81 +14,92 @@ from typing import Final, Protocol, TypeVar
 
 from bot.frozen import frozen
 from commands.polls.rules.methods import ABSTAIN, NO, YES
-from commands.polls.rules.thresholds import BadFraction, FractionFault, Threshold, ThresholdBase
+from commands.polls.rules.thresholds import FractionErrorCode, InvalidFractionError, Threshold, ThresholdBase
 
-_MOST_WAYS: Final = 8
+_MAX_ALTERNATIVES: Final = 8
 
 
-class House(Protocol):
+class HouseVotes(Protocol):
     """The size of one house and the votes cast in it."""
 
     @property
-    def seats(self) -> int:
+    def voters(self) -> int:
         """The number of voting seats."""
 
     def count(self, choice: str) -> int:
         """Return the number of votes for `yes`, `no` or `abstain`."""
 
 
-HouseVotesT = TypeVar("HouseVotesT", bound=House)
+HouseVotesT = TypeVar("HouseVotesT", bound=HouseVotes)
 
 
 @frozen
-class HouseWay:
+class HouseThreshold:
     """One way to carry a motion: a threshold for any one house, and optionally another for all the others."""
 
-    one: Threshold
-    others: Threshold | None
+    one_house: Threshold
+    other_houses: Threshold | None
 
     @property
-    def each(self) -> bool:
+    def is_uniform(self) -> bool:
         """Whether every house must meet the same threshold."""
-        return self.one == self.others
+        return self.one_house == self.other_houses
 
-    def demands(self, count: int) -> Iterator[tuple[Threshold | None, ...]]:
+    def iter_assignments(self, house_count: int) -> Iterator[tuple[Threshold | None, ...]]:
         """Yield the threshold of each house, once for each house that could be the one to meet `one_house`."""
-        for leading in range(1 if self.each else count):
-            yield tuple(self.one if house == leading else self.others for house in range(count))
+        for leading in range(1 if self.is_uniform else house_count):
+            yield tuple(
+                self.one_house if house == leading else self.other_houses for house in range(house_count)
+            )
 
     def __str__(self) -> str:
         """Return the canonical form, which `parse_house_thresholds` accepts."""
-        if self.each:
-            return f"{self.one} each"
-        return f"{self.one} and {self.others}" if self.others else f"{self.one} one"
+        if self.is_uniform:
+            return f"{self.one_house} each"
+        return f"{self.one_house} and {self.other_houses}" if self.other_houses else f"{self.one_house} one"
 
 
-Ways = tuple[HouseWay, ...]
+HouseThresholds = tuple[HouseThreshold, ...]
 """Alternative thresholds, any of which carries a motion."""
-MAJORITIES: Final[Ways] = (HouseWay(*[Threshold.parse(">1/2", ThresholdBase.ROLL)] * 2),)
+MAJORITY_OF_EACH_HOUSE: Final[HouseThresholds] = (
+    HouseThreshold(*[Threshold.parse(">1/2", ThresholdBase.ROLL)] * 2),
+)
 """More than half of the seats of each house, the GNSO Council's default (ICANN Bylaws, section 11.3(i))."""
 
 
-def lacking(ways: Ways, houses: Sequence[HouseVotesT]) -> tuple[HouseVotesT, ...]:
+def list_failing_houses(
+    alternatives: HouseThresholds, houses: Sequence[HouseVotesT]
+) -> tuple[HouseVotesT, ...]:
     """List the houses with too few votes in favour, under the alternative that the fewest houses fail.
 
     The list is empty if the motion is carried.
     """
     failures = (
-        _unmet(thresholds, houses) for alternative in ways for thresholds in alternative.demands(len(houses))
+        _list_below_threshold(thresholds, houses)
+        for alternative in alternatives
+        for thresholds in alternative.iter_assignments(len(houses))
     )
     return min(failures, key=len)
 
 
-def _unmet(thresholds: Sequence[Threshold | None], houses: Sequence[HouseVotesT]) -> tuple[HouseVotesT, ...]:
+def _list_below_threshold(
+    thresholds: Sequence[Threshold | None], houses: Sequence[HouseVotesT]
+) -> tuple[HouseVotesT, ...]:
     return tuple(
         house
         for threshold, house in zip(thresholds, houses, strict=True)
-        if threshold is not None and not threshold.met(house.count(YES), _base(house, threshold.of))
+        if threshold is not None
+        and not threshold.is_met(house.count(YES), _count_base(house, threshold.base))
     )
 
 
-def _base(house: House, of: ThresholdBase) -> int:
-    if of is ThresholdBase.ROLL:
-        return house.seats
-    return house.count(YES) + house.count(NO) + (house.count(ABSTAIN) if of is ThresholdBase.CAST else 0)
+def _count_base(house: HouseVotes, base: ThresholdBase) -> int:
+    if base is ThresholdBase.ROLL:
+        return house.voters
+    return house.count(YES) + house.count(NO) + (house.count(ABSTAIN) if base is ThresholdBase.CAST else 0)
 
 
-def read_ways(typed: str) -> Ways:
+def parse_house_thresholds(text: str) -> HouseThresholds:
     """Parse alternatives such as `2/3 each | 3/4 and 1/2` or `>1/3 each or >2/3 one`.
 
     A bare threshold applies to each house.
@@ -96,20 +107,20 @@ def read_ways(typed: str) -> Ways:
     Raises:
         InvalidFractionError: A threshold is invalid, or there are no alternatives or too many.
     """
-    parts = [part.strip() for part in re.split(r"\||\bor\b", typed.casefold()) if part.strip()]
-    if not 0 < len(parts) <= _MOST_WAYS:
-        raise BadFraction(typed, FractionFault.SYNTAX)
-    return tuple(map(_way, parts))
+    parts = [part.strip() for part in re.split(r"\||\bor\b", text.casefold()) if part.strip()]
+    if not 0 < len(parts) <= _MAX_ALTERNATIVES:
+        raise InvalidFractionError(text, FractionErrorCode.SYNTAX)
+    return tuple(map(_parse_alternative, parts))
 
 
-def _way(typed: str) -> HouseWay:
-    if typed.endswith(" one"):
-        return HouseWay(Threshold.parse(typed.removesuffix(" one"), ThresholdBase.ROLL), None)
-    first, separator, second = typed.removesuffix(" each").partition(" and ")
+def _parse_alternative(text: str) -> HouseThreshold:
+    if text.endswith(" one"):
+        return HouseThreshold(Threshold.parse(text.removesuffix(" one"), ThresholdBase.ROLL), None)
+    first, separator, second = text.removesuffix(" each").partition(" and ")
     threshold = Threshold.parse(first, ThresholdBase.ROLL)
-    return HouseWay(threshold, Threshold.parse(second, ThresholdBase.ROLL) if separator else threshold)
+    return HouseThreshold(threshold, Threshold.parse(second, ThresholdBase.ROLL) if separator else threshold)
 
 
-def written_ways(ways: Ways) -> str:
+def format_house_thresholds(alternatives: HouseThresholds) -> str:
     """Format alternative thresholds in the form that `parse_house_thresholds` accepts."""
-    return " | ".join(map(str, ways))
+    return " | ".join(map(str, alternatives))

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from commands.polls.rules.grades import Grade, best
+from commands.polls.rules.item_scores import ScoreTotal, list_top_items
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
-from commands.polls.rules.poll_rules import RollSize, roll_total
+from commands.polls.rules.poll_rules import RollSize, sum_roll
 from commands.polls.rules.results import PollResult, ResultRow
 from commands.polls.rules.verdict import ResultReason, Verdict
 
 
-def sum_up(
+def summarize_item_results(
     method: VotingMethod,
     roll: Sequence[RollSize],
     voted: Mapping[str, int],
-    parts: Mapping[str, PollResult],
+    item_results: Mapping[str, PollResult],
     titles: Sequence[str],
 ) -> PollResult:
     """Combine the results of a multipart poll's items into one result, which passes if any item passed.
@@ -28,41 +28,42 @@ def sum_up(
         item_results: The result of each item, by item number.
         titles: The titles of the items, in the same order.
     """
-    results, total = [*parts.values()], roll_total(roll)
+    results, total = [*item_results.values()], sum_roll(roll)
     group_rows = tuple(
         ResultRow(size.stakeholder, size.seats, size.available, voted.get(size.stakeholder, 0))
         for size in roll
     )
     # If no item reached the decision quorum, neither does the poll.
-    all_inquorate = results and all(result.too_few_decide for result in results)
+    all_inquorate = results and all(result.is_below_decision_quorum for result in results)
     decision_quorum = max(result.overall.turnout for result in results) if all_inquorate else 0
     overall = ResultRow(None, total.seats, total.available, sum(voted.values()), turnout=decision_quorum)
     passed = sum(result.passed for result in results)
     verdict = Verdict(
-        case=ResultReason.PARTS,
+        case=ResultReason.MULTIPART,
         voted=overall.voted,
-        seats=overall.seats,
+        seats=overall.voters,
         yes=passed,
         no=len(results) - passed,
         abstained=0,
         asked=len(results),
     )
     if method is VotingMethod.SCORE:
-        totals = {number: grade_of(result.overall) for number, result in parts.items()}
-        titles_by_number = dict(zip(parts, titles, strict=True))
+        totals = {number: get_score_total(result.overall) for number, result in item_results.items()}
+        titles_by_number = dict(zip(item_results, titles, strict=True))
         # With only two or three items, naming them all as the best would say nothing.
-        top_items = best(totals)[: max(1, len(totals) - 1)]
+        top_items = list_top_items(totals)[: max(1, len(totals) - 1)]
         averages = tuple(
             (titles_by_number[number], int(100 * totals[number].average)) for number in top_items
         )
-        verdict = replace(verdict, case=ResultReason.GRADED, answers=averages)
+        verdict = replace(verdict, case=ResultReason.ITEMS_SCORED, answers=averages)
     if results and all(
-        result.verdict.no_result or result.verdict.case is ResultReason.TO_DECLARE for result in results
+        result.verdict.has_no_result or result.verdict.case is ResultReason.NEEDS_DETERMINATION
+        for result in results
     ):
         verdict = results[0].verdict
     return PollResult(method, passed > 0, (), verdict, overall, group_rows)
 
 
-def grade_of(line: ResultRow) -> Grade:
+def get_score_total(row: ResultRow) -> ScoreTotal:
     """Return the points and the number of scorers in a result row of a scored item."""
-    return Grade(line.count("#1"), line.voted - line.count(ABSTAIN))
+    return ScoreTotal(row.count("#1"), row.voted - row.count(ABSTAIN))

@@ -14,20 +14,20 @@ YES: Final = "yes"
 NO: Final = "no"
 ABSTAIN: Final = "abstain"
 AGREE: Final = "agree"
-ASIDE: Final = "stand-aside"
+STAND_ASIDE: Final = "stand-aside"
 OBJECT: Final = "object"
-LIVE: Final = "live"
+CAN_LIVE_WITH: Final = "live"
 """The rough consensus response "I can live with it" (RFC 7282, section 2)."""
 
-STEPS: Final = tuple(f"step-{step}" for step in range(1, 9))
+GRADIENT_STEPS: Final = tuple(f"step-{step}" for step in range(1, 9))
 """Sam Kaner's gradients of agreement, from whole-hearted endorsement to veto."""
-BLOCK: Final = STEPS[-1]
-FISTS: Final = tuple(f"fist-{fingers}" for fingers in range(6))
+GRADIENT_VETO: Final = GRADIENT_STEPS[-1]
+FIST_STEPS: Final = tuple(f"fist-{fingers}" for fingers in range(6))
 """The fist-to-five scale, from no fingers to five."""
-LOW: Final = FISTS[:3]
+BLOCKING_FIST_STEPS: Final = FIST_STEPS[:3]
 """Fewer than three fingers."""
 
-NEUTRAL: Final = frozenset({ABSTAIN, ASIDE, STEPS[3]})
+NEUTRAL_CHOICES: Final = frozenset({ABSTAIN, STAND_ASIDE, GRADIENT_STEPS[3]})
 """The choices that count as participation but take no side."""
 
 
@@ -44,13 +44,13 @@ class VotingMethod(StrEnum):
     """Agree, stand aside or object. One open objection blocks the proposal (Sociocracy 3.0)."""
     GRADIENTS = "gradients"
     """Kaner's eight gradients of agreement. A veto blocks the proposal."""
-    FIST = "fist"
+    FIST_TO_FIVE = "fist"
     """Each voter shows up to five fingers. The proposal passes if everyone shows at least three."""
-    LAZY = "lazy-consensus"
+    LAZY_CONSENSUS = "lazy-consensus"
     """Silence gives assent, so the proposal passes unless someone objects (Apache voting process)."""
-    CALL = "call-for-consensus"
+    CONSENSUS_CALL = "call-for-consensus"
     """Lazy consensus in a call issued by a facilitator, as in W3C working group charters."""
-    ROUGH = "rough-consensus"
+    ROUGH_CONSENSUS = "rough-consensus"
     """Anyone who cannot live with the proposal says why, and a facilitator determines consensus (RFC 7282)."""
     HUM = "hum"
     """An anonymous hum for each option, which informs the facilitator's determination (RFC 7282, section 4)."""
@@ -66,26 +66,26 @@ class VotingMethod(StrEnum):
     """A public comment period, open to non-members. There is no vote."""
     SIGNATURES = "signatures"
     """A sign-on letter that anyone can sign, personally or for an organisation."""
-    NAMES = "names"
+    NOMINATIONS = "names"
     """A call for nominations, which only an election can open."""
 
     @cached_property
-    def traits(self) -> Traits:
+    def traits(self) -> MethodTraits:
         """The method's fixed properties."""
         return _TRAITS[self]
 
     @cached_property
     def has_options(self) -> bool:
         """Whether the proposer supplies the options, as opposed to the method having fixed choices."""
-        return self.traits.form is not BallotType.ANSWER
+        return self.traits.ballot_type is not BallotType.FIXED_CHOICE
 
     @property
-    def takes_threshold(self) -> bool:
+    def supports_threshold(self) -> bool:
         """Whether an overall or per-group threshold can be set."""
-        return self in _THRESHOLDS
+        return self in _METHODS_WITH_THRESHOLD
 
     @property
-    def base(self) -> ThresholdBase:
+    def default_threshold_base(self) -> ThresholdBase:
         """The base of a threshold that was entered without one."""
         if self is VotingMethod.HOUSES:
             return ThresholdBase.ROLL
@@ -95,87 +95,104 @@ class VotingMethod(StrEnum):
 class BallotType(StrEnum):
     """The form of a ballot."""
 
-    ANSWER = "answer"
+    FIXED_CHOICE = "answer"
     """One of the method's fixed choices, such as yes or no."""
-    OPTION = "option"
-    OPTIONS = "options"
+    SINGLE_OPTION = "option"
+    MULTIPLE_OPTIONS = "options"
     RANKING = "ranking"
-    MARKS = "marks"
+    RATINGS = "marks"
     """A rating for each option."""
 
 
-class Secrecy(StrEnum):
+class SecrecyPolicy(StrEnum):
     """Whether a voting method allows, forbids or requires a secret ballot."""
 
-    MAY = "may"
+    OPTIONAL = "may"
     NEVER = "never"
     ALWAYS = "always"
 
 
 @frozen
-class Traits:
+class MethodTraits:
     """The fixed properties of a voting method."""
 
-    form: BallotType = BallotType.ANSWER
-    answers: tuple[str, ...] = ()
+    ballot_type: BallotType = BallotType.FIXED_CHOICE
+    choices: tuple[str, ...] = ()
     """The method's fixed choices, in display order."""
-    favour: tuple[str, ...] = ()
+    in_favor: tuple[str, ...] = ()
     """The choices that count towards a threshold."""
     against: tuple[str, ...] = ()
-    stops: tuple[str, ...] = ()
+    blocking: tuple[str, ...] = ()
     """The choices of which a single vote blocks the proposal."""
-    named: str = ""
+    announced_choice: str = ""
     """The choice whose voters are named to the group immediately, or "" if there is none."""
-    secrecy: Secrecy = Secrecy.MAY
-    assents: bool = False
+    secrecy: SecrecyPolicy = SecrecyPolicy.OPTIONAL
+    silence_is_assent: bool = False
     """Whether not voting counts as agreement."""
-    decides: bool = True
+    is_decisive: bool = True
     """Whether the count settles the outcome. Otherwise it only informs a decision that people make."""
 
 
-_THRESHOLDS: Final = frozenset(
+_METHODS_WITH_THRESHOLD: Final = frozenset(
     {
         VotingMethod.VOTE,
         VotingMethod.CHOICE,
         VotingMethod.APPROVAL,
         VotingMethod.CONSENT,
         VotingMethod.GRADIENTS,
-        VotingMethod.FIST,
-        VotingMethod.LAZY,
-        VotingMethod.CALL,
+        VotingMethod.FIST_TO_FIVE,
+        VotingMethod.LAZY_CONSENSUS,
+        VotingMethod.CONSENSUS_CALL,
     }
 )
 
-_CONSENT: Final = Traits(
-    answers=(AGREE, ASIDE, OBJECT),
-    favour=(AGREE,),
+_CONSENT_TRAITS: Final = MethodTraits(
+    choices=(AGREE, STAND_ASIDE, OBJECT),
+    in_favor=(AGREE,),
     against=(OBJECT,),
-    stops=(OBJECT,),
-    named=OBJECT,
-    secrecy=Secrecy.NEVER,
+    blocking=(OBJECT,),
+    announced_choice=OBJECT,
+    secrecy=SecrecyPolicy.NEVER,
 )
-_CALL: Final = replace(_CONSENT, answers=(AGREE, ABSTAIN, OBJECT), assents=True)
+_CALL_TRAITS: Final = replace(_CONSENT_TRAITS, choices=(AGREE, ABSTAIN, OBJECT), silence_is_assent=True)
 
-_TRAITS: Final[dict[VotingMethod, Traits]] = {
-    VotingMethod.VOTE: Traits(answers=(YES, NO, ABSTAIN), favour=(YES,), against=(NO,)),
-    VotingMethod.CHOICE: Traits(BallotType.OPTION),
-    VotingMethod.APPROVAL: Traits(BallotType.OPTIONS),
-    VotingMethod.CONSENT: _CONSENT,
-    VotingMethod.GRADIENTS: Traits(
-        answers=STEPS, favour=(*STEPS[:3], STEPS[5]), stops=(BLOCK,), named=BLOCK, secrecy=Secrecy.NEVER
+_TRAITS: Final[dict[VotingMethod, MethodTraits]] = {
+    VotingMethod.VOTE: MethodTraits(choices=(YES, NO, ABSTAIN), in_favor=(YES,), against=(NO,)),
+    VotingMethod.CHOICE: MethodTraits(BallotType.SINGLE_OPTION),
+    VotingMethod.APPROVAL: MethodTraits(BallotType.MULTIPLE_OPTIONS),
+    VotingMethod.CONSENT: _CONSENT_TRAITS,
+    VotingMethod.GRADIENTS: MethodTraits(
+        choices=GRADIENT_STEPS,
+        in_favor=(*GRADIENT_STEPS[:3], GRADIENT_STEPS[5]),
+        blocking=(GRADIENT_VETO,),
+        announced_choice=GRADIENT_VETO,
+        secrecy=SecrecyPolicy.NEVER,
     ),
-    VotingMethod.FIST: Traits(answers=(*FISTS, ABSTAIN), favour=FISTS[3:], stops=LOW, secrecy=Secrecy.NEVER),
-    VotingMethod.LAZY: _CALL,
-    VotingMethod.CALL: _CALL,
-    VotingMethod.ROUGH: Traits(
-        answers=(LIVE, ABSTAIN, OBJECT), favour=(LIVE,), named=OBJECT, secrecy=Secrecy.NEVER, decides=False
+    VotingMethod.FIST_TO_FIVE: MethodTraits(
+        choices=(*FIST_STEPS, ABSTAIN),
+        in_favor=FIST_STEPS[3:],
+        blocking=BLOCKING_FIST_STEPS,
+        secrecy=SecrecyPolicy.NEVER,
     ),
-    VotingMethod.HUM: Traits(BallotType.MARKS, secrecy=Secrecy.ALWAYS, decides=False),
-    VotingMethod.RANKED: Traits(BallotType.RANKING),
-    VotingMethod.SCORE: Traits(BallotType.MARKS),
-    VotingMethod.HOUSES: Traits(answers=(YES, NO, ABSTAIN), favour=(YES,), secrecy=Secrecy.NEVER),
-    VotingMethod.AVAILABILITY: Traits(BallotType.MARKS, secrecy=Secrecy.NEVER, decides=False),
-    VotingMethod.COMMENTS: Traits(secrecy=Secrecy.NEVER, decides=False),
-    VotingMethod.NAMES: Traits(secrecy=Secrecy.NEVER, decides=False),
-    VotingMethod.SIGNATURES: Traits(secrecy=Secrecy.NEVER, decides=False),
+    VotingMethod.LAZY_CONSENSUS: _CALL_TRAITS,
+    VotingMethod.CONSENSUS_CALL: _CALL_TRAITS,
+    VotingMethod.ROUGH_CONSENSUS: MethodTraits(
+        choices=(CAN_LIVE_WITH, ABSTAIN, OBJECT),
+        in_favor=(CAN_LIVE_WITH,),
+        announced_choice=OBJECT,
+        secrecy=SecrecyPolicy.NEVER,
+        is_decisive=False,
+    ),
+    VotingMethod.HUM: MethodTraits(BallotType.RATINGS, secrecy=SecrecyPolicy.ALWAYS, is_decisive=False),
+    VotingMethod.RANKED: MethodTraits(BallotType.RANKING),
+    VotingMethod.SCORE: MethodTraits(BallotType.RATINGS),
+    VotingMethod.HOUSES: MethodTraits(
+        choices=(YES, NO, ABSTAIN), in_favor=(YES,), secrecy=SecrecyPolicy.NEVER
+    ),
+    VotingMethod.AVAILABILITY: MethodTraits(
+        BallotType.RATINGS, secrecy=SecrecyPolicy.NEVER, is_decisive=False
+    ),
+    VotingMethod.COMMENTS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decisive=False),
+    VotingMethod.NOMINATIONS: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decisive=False),
+    VotingMethod.SIGNATURES: MethodTraits(secrecy=SecrecyPolicy.NEVER, is_decisive=False),
 }

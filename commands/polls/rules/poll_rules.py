@@ -15,10 +15,15 @@ from functools import lru_cache
 from typing import Any, Final
 
 from bot.frozen import frozen
-from bot.models.charter_values import parse_ratio, ratio_written
-from commands.polls.rules.houses import MAJORITIES, Ways, read_ways, written_ways
+from bot.models.charter_values import format_ratio, parse_ratio
+from commands.polls.rules.houses import (
+    MAJORITY_OF_EACH_HOUSE,
+    HouseThresholds,
+    format_house_thresholds,
+    parse_house_thresholds,
+)
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase, is_share, read_share
+from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase, is_valid_share, parse_share
 
 
 class TallyMethod(StrEnum):
@@ -31,7 +36,7 @@ class TallyMethod(StrEnum):
     SCOTTISH_STV = "scottish-stv"
 
 
-LEAST_SECRET: Final = 2
+MIN_SECRET_VOTES: Final = 2
 """The fewest votes for a result in a secret poll. A result would reveal a lone vote."""
 
 
@@ -52,13 +57,13 @@ class RollSize:
     available: int
 
 
-def roll_total(roll: Iterable[RollSize]) -> RollSize:
+def sum_roll(roll: Iterable[RollSize]) -> RollSize:
     """Add up all stakeholder groups of a voter roll into one unnamed entry."""
     sizes = tuple(roll)
     return RollSize("", sum(size.seats for size in sizes), sum(size.available for size in sizes))
 
 
-def without_member(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
+def shrink_roll(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
     """Return the roll sizes after a voter recuses themselves without an alternate.
 
     `available` says whether that voter counted as available.
@@ -71,7 +76,7 @@ def without_member(roll: Iterable[RollSize], stakeholder: str, *, available: boo
     )
 
 
-def with_member(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
+def grow_roll(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
     """Return the roll sizes after a voter in this stakeholder group returns to the roll."""
     return tuple(
         replace(size, seats=size.seats + 1, available=size.available + available)
@@ -81,7 +86,9 @@ def with_member(roll: Iterable[RollSize], stakeholder: str, *, available: bool) 
     )
 
 
-def with_substitute(roll: Iterable[RollSize], stakeholder: str, *, available: bool) -> tuple[RollSize, ...]:
+def substitute_on_roll(
+    roll: Iterable[RollSize], stakeholder: str, *, available: bool
+) -> tuple[RollSize, ...]:
     """Return the roll sizes after an available alternate replaces a voter.
 
     `available` says whether the replaced voter counted as available.
@@ -92,13 +99,13 @@ def with_substitute(roll: Iterable[RollSize], stakeholder: str, *, available: bo
     )
 
 
-FILL_SEVERAL: Final = (TallyMethod.SCOTTISH_STV, TallyMethod.SCHULZE)
+MULTI_SEAT_METHODS: Final = (TallyMethod.SCOTTISH_STV, TallyMethod.SCHULZE)
 """The tally methods that can fill several seats. The Schulze method elects the top of its ranking."""
 
 
-def votes_needed(quorum: Fraction, people: int) -> int:
+def count_quorum_votes(quorum: Fraction, available_voters: int) -> int:
     """Return the number of votes that meets a fractional quorum, rounded up."""
-    return -(-quorum.numerator * people // quorum.denominator)
+    return -(-quorum.numerator * available_voters // quorum.denominator)
 
 
 @frozen
@@ -134,7 +141,7 @@ class PollRules:
     """The tally method of a ranked poll."""
     places: int = 1
     """The number of seats that a ranked poll fills."""
-    houses: Ways = ()
+    houses: HouseThresholds = ()
     """The alternative thresholds that carry a motion in a vote by houses."""
     least: int = 0
     """The minimum number of votes in favour, such as three +1 votes in the Apache voting process."""
@@ -172,10 +179,10 @@ class PollRules:
         if method is VotingMethod.RANKED and self.counting is None:
             object.__setattr__(self, "counting", TallyMethod.IRV)
         if method is VotingMethod.HOUSES and not self.houses:
-            object.__setattr__(self, "houses", MAJORITIES)
-        if self.places < 1 or (self.places > 1 and self.counting not in FILL_SEVERAL):
+            object.__setattr__(self, "houses", MAJORITY_OF_EACH_HOUSE)
+        if self.places < 1 or (self.places > 1 and self.counting not in MULTI_SEAT_METHODS):
             raise ValueError("only a rule for several places can fill them")
-        if not all(map(is_share, (self.quorum, self.group_quorum, self.most_against))):
+        if not all(map(is_valid_share, (self.quorum, self.group_quorum, self.most_against))):
             raise ValueError("a quorum is a share from 0 to 1")
         if self.ratio < 1 or (self.ratio > 1 and self.counting is not TallyMethod.DEBIAN):
             raise ValueError("a ratio is at least 1:1, and needs a default option")
@@ -185,17 +192,17 @@ class PollRules:
             raise ValueError("a limit is a number of people")
 
     @property
-    def assents(self) -> bool:
+    def silence_is_assent(self) -> bool:
         """Whether not voting counts as agreement. It does not if the threshold is a share of the whole roll."""
-        is_of_roll = self.threshold is not None and self.threshold.of is ThresholdBase.ROLL
-        return self.method.traits.assents and not is_of_roll
+        is_of_roll = self.threshold is not None and self.threshold.base is ThresholdBase.ROLL
+        return self.method.traits.silence_is_assent and not is_of_roll
 
     def to_json(self) -> dict[str, str | int]:
         """Serialise the rules as strings and integers, omitting default values."""
         values = {rule.name: getattr(self, rule.name) for rule in fields(self)}
         defaults = {rule.name: rule.default for rule in fields(self)}
         return {
-            name: int(value) if isinstance(value, int) else _WRITTEN.get(name, str)(value)
+            name: int(value) if isinstance(value, int) else _FORMATTERS.get(name, str)(value)
             for name, value in values.items()
             if value != defaults[name]
         }
@@ -210,10 +217,10 @@ class PollRules:
         if "method" not in data:
             raise ValueError("rules without a method")
         for name, value in data.items():
-            expected_type = int if _READ.get(name) in (int, bool) else str
-            if name not in _READ or not isinstance(value, expected_type) or isinstance(value, bool):
+            expected_type = int if _PARSERS.get(name) in (int, bool) else str
+            if name not in _PARSERS or not isinstance(value, expected_type) or isinstance(value, bool):
                 raise ValueError(f"no such rule: {name}: {value!r}")
-        return cls(**{name: _READ[name](value) for name, value in data.items()})
+        return cls(**{name: _PARSERS[name](value) for name, value in data.items()})
 
 
 @lru_cache(maxsize=256)
@@ -222,24 +229,24 @@ def load_rules(text: str) -> PollRules:
     return PollRules.from_json(json.loads(text))
 
 
-_READ: Final[Mapping[str, Callable[[Any], Any]]] = {
+_PARSERS: Final[Mapping[str, Callable[[Any], Any]]] = {
     "method": VotingMethod,
     "threshold": Threshold.parse,
-    "quorum": read_share,
+    "quorum": parse_share,
     "turnout": int,
     "few": int,
     "group_threshold": Threshold.parse,
-    "group_quorum": read_share,
+    "group_quorum": parse_share,
     "groups": int,
     "no_abstaining": bool,
     "declared": bool,
     "counting": TallyMethod,
     "places": int,
-    "houses": read_ways,
+    "houses": parse_house_thresholds,
     "least": int,
-    "most_against": read_share,
+    "most_against": parse_share,
     "most_opposed": int,
-    "most_abstaining": read_share,
+    "most_abstaining": parse_share,
     "roll_quorum": Threshold.parse,
     "unanswered": bool,
     "cap": int,
@@ -250,31 +257,36 @@ _READ: Final[Mapping[str, Callable[[Any], Any]]] = {
     "secret": bool,
     "publish": bool,
 }
-_WRITTEN: Final[Mapping[str, Callable[[Any], str]]] = {"houses": written_ways, "ratio": ratio_written}
+_FORMATTERS: Final[Mapping[str, Callable[[Any], str]]] = {
+    "houses": format_house_thresholds,
+    "ratio": format_ratio,
+}
 
 
 @dataclass(slots=True)
 class ReservedVotes:
     """Votes reserved for holders of a platform role who have not interacted with the bot since a poll opened."""
 
-    free: Counter[str]
+    unclaimed: Counter[str]
     """The number of reserved votes that nobody has claimed, by stakeholder group."""
     lapsed: Counter[str] = field(default_factory=Counter)
     """The unclaimed votes that are no longer expected because fewer people hold the role. They may regain it."""
 
     @classmethod
-    def parse(cls, marks: str) -> ReservedVotes:
+    def parse(cls, text: str) -> ReservedVotes:
         """Parse the JSON text that is stored with the poll. An empty string means no reserved votes."""
-        data = json.loads(marks or "{}")
+        data = json.loads(text or "{}")
         return cls(*(Counter({name: numbers[index] for name, numbers in data.items()}) for index in (0, 1)))
 
     def __str__(self) -> str:
         data = {
-            name: (unclaimed, self.lapsed[name]) for name, unclaimed in self.free.items() if unclaimed > 0
+            name: (unclaimed, self.lapsed[name])
+            for name, unclaimed in self.unclaimed.items()
+            if unclaimed > 0
         }
         return json.dumps(data, ensure_ascii=False) if data else ""
 
     @property
-    def awaited(self) -> int:
+    def outstanding(self) -> int:
         """The number of reserved votes that are still expected."""
-        return (self.free - self.lapsed).total()
+        return (self.unclaimed - self.lapsed).total()

@@ -9,16 +9,16 @@ from collections.abc import Sequence
 
 from commands.polls.rules.methods import ABSTAIN
 from commands.polls.rules.options import (
-    ChoiceFault,
+    ChoiceErrorCode,
     InvalidChoiceError,
     get_option_number,
-    numbered,
-    option,
-    several,
+    list_option_choices,
+    parse_option,
+    parse_option_list,
 )
 
 
-def read_ranking(options: Sequence[str], typed: str) -> str:
+def parse_ranking(options: Sequence[str], text: str) -> str:
     """Parse a ranking, best first, into a stored choice.
 
     A list separated by commas or `|` is also accepted as an order of preference.
@@ -27,24 +27,28 @@ def read_ranking(options: Sequence[str], typed: str) -> str:
         InvalidChoiceError: The ranking is empty, has an unknown or repeated option, or combines options
             with an abstention.
     """
-    if ">" in typed or "=" in typed:
+    if ">" in text or "=" in text:
         tiers = [
-            sorted((option(options, part) for part in tier.split("=")), key=get_option_number)
-            for tier in typed.split(">")
+            sorted((parse_option(options, part) for part in tier.split("=")), key=get_option_number)
+            for tier in text.split(">")
         ]
     else:
-        tiers = [[option_key] for option_key in several(options, typed)]
+        tiers = [[option_key] for option_key in parse_option_list(options, text)]
     if not tiers:
-        raise InvalidChoiceError(typed, ChoiceFault.EMPTY, numbered(options))
+        raise InvalidChoiceError(text, ChoiceErrorCode.EMPTY, list_option_choices(options))
     ranked = [option_key for tier in tiers for option_key in tier]
     if ABSTAIN in ranked and len(ranked) > 1:
-        raise InvalidChoiceError(typed, ChoiceFault.SEVERAL, tuple(sorted({*ranked}, key=get_option_number)))
+        raise InvalidChoiceError(
+            text, ChoiceErrorCode.TOO_MANY, tuple(sorted({*ranked}, key=get_option_number))
+        )
     if duplicates := {option_key for option_key in ranked if ranked.count(option_key) > 1}:
-        raise InvalidChoiceError(typed, ChoiceFault.TWICE, tuple(sorted(duplicates, key=get_option_number)))
+        raise InvalidChoiceError(
+            text, ChoiceErrorCode.DUPLICATE, tuple(sorted(duplicates, key=get_option_number))
+        )
     return ">".join(map("=".join, tiers))
 
 
-def tiers_of(choice: str) -> tuple[tuple[int, ...], ...]:
+def parse_tiers(choice: str) -> tuple[tuple[int, ...], ...]:
     """Convert a stored ranking to tiers of zero-based option indexes, best first. An abstention has none."""
     if choice == ABSTAIN:
         return ()

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.frozen import frozen
-from commands.polls.rules.methods import NEUTRAL, VotingMethod
+from commands.polls.rules.methods import NEUTRAL_CHOICES, VotingMethod
 from commands.polls.rules.thresholds import ThresholdBase
 from commands.polls.rules.verdict import Verdict
 
@@ -27,11 +27,11 @@ class BallotCount:
 
 
 @frozen
-class Objections:
+class ObjectionCounts:
     """The numbers of open, resolved and overruled objections to a poll."""
 
-    count: int = 0
-    settled: int = 0
+    open: int = 0
+    resolved: int = 0
     overruled: int = 0
 
 
@@ -40,7 +40,7 @@ class ResultRow:
     """The vote totals of one stakeholder group, or of all voters if `stakeholder` is None."""
 
     stakeholder: str | None
-    seats: int
+    voters: int
     """The number of eligible voters."""
     available: int
     """The number of eligible voters who are not absent."""
@@ -66,26 +66,26 @@ class ResultRow:
         """Return the total for one choice, or 0 if the choice is unknown."""
         return dict(self.counts).get(choice, 0)
 
-    def votes(self, choices: Sequence[str]) -> int:
+    def sum_votes(self, choices: Sequence[str]) -> int:
         """Return the combined total of several choices."""
         counts = dict(self.counts)
         return sum(counts.get(choice, 0) for choice in choices)
 
-    def base(self, of: ThresholdBase) -> int:
+    def count_base(self, base: ThresholdBase) -> int:
         """Return the denominator against which a threshold with this base is measured.
 
         If a whole stakeholder group is absent, only its ballots count, not its roll. Otherwise a member who
         returned to vote yes could defeat a proposal that would have passed without them.
         """
         counted = self.voted - self.uncounted
-        if of is ThresholdBase.VOTING:
-            return counted - self.votes(tuple(NEUTRAL))
+        if base is ThresholdBase.VOTING:
+            return counted - self.sum_votes(tuple(NEUTRAL_CHOICES))
         all_absent = self.stakeholder is not None and not self.available
-        return self.seats if of is ThresholdBase.ROLL and not all_absent else counted
+        return self.voters if base is ThresholdBase.ROLL and not all_absent else counted
 
 
 @frozen
-class Slot:
+class SlotAvailability:
     """The numbers of voters who can attend a time slot, who may attend, and for whom it falls at night."""
 
     option: str
@@ -107,7 +107,7 @@ class PollResult:
     """The totals of each stakeholder group."""
     merged: ResultRow | None = None
     """The combined totals of the stakeholder groups whose own counts are withheld."""
-    slots: tuple[Slot, ...] = ()
+    slots: tuple[SlotAvailability, ...] = ()
     """The availability for each time slot, in a scheduling poll."""
     published: tuple[tuple[str, int], ...] = ()
     """Each ranking with its number of ballots, if the secret poll announced that it would publish them."""
@@ -117,6 +117,6 @@ class PollResult:
     """Whether the vote was repeated because ballots were lost while the poll was open."""
 
     @property
-    def too_few_decide(self) -> bool:
+    def is_below_decision_quorum(self) -> bool:
         """Whether too few voted for the result to be binding."""
         return self.overall.voted < self.overall.turnout

@@ -13,26 +13,26 @@ from bot.i18n.input_words import keyword_set, to_english_keywords
 from bot.models.arguments import join_list, split_list
 from commands.polls.rules.methods import ABSTAIN, VotingMethod
 from commands.polls.rules.options import (
-    ChoiceFault,
+    ChoiceErrorCode,
     InvalidChoiceError,
-    fold,
     get_option_number,
-    is_answer,
-    numbered,
-    option,
+    list_option_choices,
+    matches_fixed_choice,
+    normalize_label,
+    parse_option,
 )
 
-NONE: Final = "none"
+ALL_LOWEST: Final = "none"
 """The stored choice that gives every option the lowest rating."""
 
-LEVELS: Final[Mapping[VotingMethod, tuple[str, ...]]] = {
+RATING_SCALES: Final[Mapping[VotingMethod, tuple[str, ...]]] = {
     VotingMethod.HUM: ("none", "soft", "loud"),
     VotingMethod.SCORE: ("0", "1", "2", "3", "4", "5"),
     VotingMethod.AVAILABILITY: ("no", "maybe", "yes"),
 }
 """The ratings of each method, lowest first. A rating's index is its numeric value."""
 
-_MARK_OF: Final[Mapping[VotingMethod, Mapping[str, str]]] = {
+_RATING_ALIASES: Final[Mapping[VotingMethod, Mapping[str, str]]] = {
     VotingMethod.HUM: {"0": "none", "1": "soft", "2": "loud"},
     VotingMethod.SCORE: {},
     VotingMethod.AVAILABILITY: {"n": "no", "m": "maybe", "?": "maybe", "y": "yes"},
@@ -41,11 +41,11 @@ _MARK_OF: Final[Mapping[VotingMethod, Mapping[str, str]]] = {
 
 _PAIR: Final = re.compile(r"(.+?)[\s:]+(\S+)")
 """Matches `Prices 5`, `prices: 5` and `2 maybe`."""
-_NONE: Final = keyword_set(NONE)
-_ALL: Final = keyword_set("all")
+_NONE_KEYWORDS: Final = keyword_set(ALL_LOWEST)
+_ALL_KEYWORDS: Final = keyword_set("all")
 
 
-def read_marks(method: VotingMethod, options: Sequence[str], typed: str) -> str:
+def parse_ratings(method: VotingMethod, options: Sequence[str], text: str) -> str:
     """Parse `A=5, B=2`, `A 5, B 2` or one rating per option, such as `5 0 3`, into a stored choice.
 
     An availability poll also accepts `all`, or a list of the time slots that suit the voter.
@@ -53,87 +53,87 @@ def read_marks(method: VotingMethod, options: Sequence[str], typed: str) -> str:
     Raises:
         InvalidChoiceError: An option is unknown or repeated, or a rating is invalid.
     """
-    if method is VotingMethod.SCORE and is_answer(typed, ABSTAIN):
-        return option(options, typed)
-    if fold(typed) in _NONE:
-        return NONE
-    if method is VotingMethod.AVAILABILITY and fold(typed) in _ALL:
-        return stored_marks(method, {f"#{number}": "yes" for number, _ in enumerate(options, 1)})
-    if "=" not in typed:
+    if method is VotingMethod.SCORE and matches_fixed_choice(text, ABSTAIN):
+        return parse_option(options, text)
+    if normalize_label(text) in _NONE_KEYWORDS:
+        return ALL_LOWEST
+    if method is VotingMethod.AVAILABILITY and normalize_label(text) in _ALL_KEYWORDS:
+        return format_ratings(method, {f"#{number}": "yes" for number, _ in enumerate(options, 1)})
+    if "=" not in text:
         try:
-            return _row(method, options, typed)
+            return _parse_rating_sequence(method, options, text)
         except InvalidChoiceError:
-            pairs = [_pair(method, part) for part in split_list(typed)]
+            pairs = [_normalize_pair(method, part) for part in split_list(text)]
             if method is not VotingMethod.AVAILABILITY and not all(pairs):
                 raise
         if not all(pairs):
-            words = typed.split()
-            entries = words if all(map(str.isdecimal, words)) else split_list(typed)
-            available = [option(options, entry) for entry in entries]
+            words = text.split()
+            entries = words if all(map(str.isdecimal, words)) else split_list(text)
+            available = [parse_option(options, entry) for entry in entries]
             if ABSTAIN in available:
-                raise InvalidChoiceError(typed, ChoiceFault.UNKNOWN, numbered(options))
-            return stored_marks(method, dict.fromkeys(available, "yes"))
-        typed = join_list(pairs)
+                raise InvalidChoiceError(text, ChoiceErrorCode.UNKNOWN, list_option_choices(options))
+            return format_ratings(method, dict.fromkeys(available, "yes"))
+        text = join_list(pairs)
     ratings: dict[str, str] = {}
-    for part in split_list(typed):
+    for part in split_list(text):
         label, _, rating = part.rpartition("=")
-        option_key = option(options, label)
+        option_key = parse_option(options, label)
         if option_key == ABSTAIN:
-            raise InvalidChoiceError(typed, ChoiceFault.MARK, LEVELS[method])
+            raise InvalidChoiceError(text, ChoiceErrorCode.INVALID_RATING, RATING_SCALES[method])
         if option_key in ratings:
-            raise InvalidChoiceError(typed, ChoiceFault.TWICE, (option_key,))
-        ratings[option_key] = _mark(method, rating)
-    return stored_marks(method, ratings)
+            raise InvalidChoiceError(text, ChoiceErrorCode.DUPLICATE, (option_key,))
+        ratings[option_key] = _parse_rating(method, rating)
+    return format_ratings(method, ratings)
 
 
-def _pair(method: VotingMethod, typed: str) -> str:
+def _normalize_pair(method: VotingMethod, text: str) -> str:
     """Rewrite `Prices 5` as `Prices=5`, or return "" unless the text is an option followed by a rating."""
-    match = _PAIR.fullmatch(typed)
-    if match is None or (typed.replace(" ", "").isdecimal()):
+    match = _PAIR.fullmatch(text)
+    if match is None or (text.replace(" ", "").isdecimal()):
         return ""
-    return "=".join(match.groups()) if method is VotingMethod.SCORE or is_mark(method, match[2]) else ""
+    return "=".join(match.groups()) if method is VotingMethod.SCORE or is_rating(method, match[2]) else ""
 
 
-def is_mark(method: VotingMethod, typed: str) -> bool:
+def is_rating(method: VotingMethod, text: str) -> bool:
     """Return whether a word, such as `maybe`, is a rating on the method's scale."""
-    return _known_mark(method, fold(typed)) != ""
+    return _match_rating(method, normalize_label(text)) != ""
 
 
-def _row(method: VotingMethod, options: Sequence[str], typed: str) -> str:
+def _parse_rating_sequence(method: VotingMethod, options: Sequence[str], text: str) -> str:
     """Parse one rating for each option, in order: `5 0 3`."""
-    words = [word for word in re.split(r"[\s,|]+", typed) if word]
+    words = [word for word in re.split(r"[\s,|]+", text) if word]
     if len(words) != len(options):
-        raise InvalidChoiceError(typed, ChoiceFault.MARK, LEVELS[method])
-    ratings = {f"#{number}": _mark(method, word) for number, word in enumerate(words, 1)}
-    return stored_marks(method, ratings)
+        raise InvalidChoiceError(text, ChoiceErrorCode.INVALID_RATING, RATING_SCALES[method])
+    ratings = {f"#{number}": _parse_rating(method, word) for number, word in enumerate(words, 1)}
+    return format_ratings(method, ratings)
 
 
-def _mark(method: VotingMethod, typed: str) -> str:
-    if rating := _known_mark(method, fold(typed).replace("-", " ")):
+def _parse_rating(method: VotingMethod, text: str) -> str:
+    if rating := _match_rating(method, normalize_label(text).replace("-", " ")):
         return rating
-    raise InvalidChoiceError(typed, ChoiceFault.MARK, LEVELS[method])
+    raise InvalidChoiceError(text, ChoiceErrorCode.INVALID_RATING, RATING_SCALES[method])
 
 
-def _known_mark(method: VotingMethod, word: str) -> str:
+def _match_rating(method: VotingMethod, word: str) -> str:
     """Return the rating that a word names, or "" if there is none."""
-    candidates = (_MARK_OF[method].get(word, word), *to_english_keywords(word))
-    return next((candidate for candidate in candidates if candidate in LEVELS[method]), "")
+    candidates = (_RATING_ALIASES[method].get(word, word), *to_english_keywords(word))
+    return next((candidate for candidate in candidates if candidate in RATING_SCALES[method]), "")
 
 
-def stored_marks(method: VotingMethod, marks: Mapping[str, str]) -> str:
+def format_ratings(method: VotingMethod, ratings: Mapping[str, str]) -> str:
     """Format a mapping from option keys to ratings as a stored choice."""
-    lowest = LEVELS[method][0]
+    lowest = RATING_SCALES[method][0]
     option_keys = sorted(
-        (option_key for option_key in marks if marks[option_key] != lowest), key=get_option_number
+        (option_key for option_key in ratings if ratings[option_key] != lowest), key=get_option_number
     )
-    return "|".join(f"{option_key}={marks[option_key]}" for option_key in option_keys) or NONE
+    return "|".join(f"{option_key}={ratings[option_key]}" for option_key in option_keys) or ALL_LOWEST
 
 
 def parse_scores(method: VotingMethod, choice: str) -> dict[str, int]:
     """Convert a stored choice to numeric ratings by option key, omitting options with the lowest rating."""
-    if choice in (NONE, ABSTAIN) or not choice.startswith("#") or "=" not in choice:
+    if choice in (ALL_LOWEST, ABSTAIN) or not choice.startswith("#") or "=" not in choice:
         return {}
-    scale = LEVELS[method]
+    scale = RATING_SCALES[method]
     return {
         option_key: scale.index(rating)
         for option_key, _, rating in (part.partition("=") for part in choice.split("|"))

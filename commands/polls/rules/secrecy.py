@@ -15,23 +15,23 @@ from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.results import BallotCount, PollResult, ResultRow
 from commands.polls.rules.verdict import ResultReason
 
-FEW: Final = 5
+MIN_ANONYMOUS_VOTES: Final = 5
 """The fewest votes whose totals are considered anonymous."""
 
 
-def how_many_joined(votes: Sequence[int]) -> int:
+def count_groups_to_merge(votes: Sequence[int]) -> int:
     """Return how many of the smallest stakeholder groups must be counted together.
 
     `votes` holds the number of votes in each group, in ascending order. If the small groups have too few
     votes even together, the next smallest group is added.
     """
-    size = sum(number < FEW for number in votes)
-    while 0 < size < len(votes) and sum(votes[:size]) < FEW:
+    size = sum(number < MIN_ANONYMOUS_VOTES for number in votes)
+    while 0 < size < len(votes) and sum(votes[:size]) < MIN_ANONYMOUS_VOTES:
         size += 1
     return size
 
 
-def merged(lines: Sequence[ResultRow]) -> tuple[tuple[ResultRow, ...], ResultRow | None]:
+def merge_small_groups(rows: Sequence[ResultRow]) -> tuple[tuple[ResultRow, ...], ResultRow | None]:
     """Withhold the counts of small stakeholder groups and combine them in one row.
 
     If there are too few votes overall, the combined row is simply the total.
@@ -39,18 +39,18 @@ def merged(lines: Sequence[ResultRow]) -> tuple[tuple[ResultRow, ...], ResultRow
     Returns:
         All rows, and the combined row or None if nothing was withheld.
     """
-    voted = sorted((row for row in lines if row.voted), key=lambda row: (row.voted, row.stakeholder or ""))
-    small = voted[: how_many_joined([row.voted for row in voted])]
+    voted = sorted((row for row in rows if row.voted), key=lambda row: (row.voted, row.stakeholder or ""))
+    small = voted[: count_groups_to_merge([row.voted for row in voted])]
     if not small:
-        return tuple(lines), None
-    shown = tuple(replace(row, counts=(), withheld=True) if row in small else row for row in lines)
+        return tuple(rows), None
+    shown = tuple(replace(row, counts=(), withheld=True) if row in small else row for row in rows)
     counts: Counter[str] = Counter()
     for row in small:
         for choice, number in row.counts:
             counts[choice] += number
     merged_row = ResultRow(
         "",
-        seats=sum(row.seats for row in small),
+        voters=sum(row.voters for row in small),
         available=sum(row.available for row in small),
         voted=sum(row.voted for row in small),
         counts=tuple(counts.items()),
@@ -58,9 +58,9 @@ def merged(lines: Sequence[ResultRow]) -> tuple[tuple[ResultRow, ...], ResultRow
     return shown, merged_row
 
 
-def without_small_numbers(result: PollResult) -> PollResult:
+def suppress_small_counts(result: PollResult) -> PollResult:
     """Return the result of a recorded vote with small counts withheld, for display on a public page."""
-    rows, merged_row = merged(result.lines)
+    rows, merged_row = merge_small_groups(result.lines)
     if merged_row is None:
         return result
     hidden = {row.stakeholder for row in rows if row.withheld}
@@ -77,10 +77,10 @@ def without_small_numbers(result: PollResult) -> PollResult:
 
 def can_show_count(rules: PollRules, result: PollResult) -> bool:
     """Return whether the full count of an election can be shown without revealing a secret ballot."""
-    return not result.overall.withheld and (not rules.secret or result.overall.voted >= FEW)
+    return not result.overall.withheld and (not rules.secret or result.overall.voted >= MIN_ANONYMOUS_VOTES)
 
 
-def published(rows: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
+def list_anonymous_ballots(rows: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
     """List each stored choice with its number of ballots, sorted so that the order reveals nothing.
 
     Names and stakeholder groups are omitted. The list is empty if there are too few ballots to be anonymous.
@@ -88,4 +88,4 @@ def published(rows: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
     votes: Counter[str] = Counter()
     for row in rows:
         votes[row.choice] += row.ballots
-    return tuple(sorted(votes.items())) if votes.total() >= FEW else ()
+    return tuple(sorted(votes.items())) if votes.total() >= MIN_ANONYMOUS_VOTES else ()

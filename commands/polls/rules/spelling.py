@@ -19,26 +19,26 @@ _NEGATIONS: Final = frozenset("not nor none never non pas sans sin sem nao nunca
 """Negations, which can be one letter away from another word: now, not."""
 _AMOUNT: Final = re.compile(r"eighty?|ninety?|(m|b|tr)il[lh]?i?(on|ard|ao|oe)(e?s)?|(м|б|тр)илли(он|ард)\w*")
 """Number words that are a letter or two away from each other: million, billion."""
-_SHORTEST: Final = 3
+_MIN_WORD_LENGTH: Final = 3
 """In shorter words one letter carries the meaning: "option A", or "in" and "on"."""
-_LONG: Final = 7
+_TWO_TYPOS_LENGTH: Final = 7
 """The word length from which two typos are allowed."""
-_LONGEST: Final = 60
+_MAX_WORD_LENGTH: Final = 60
 """Longer strings are not words, and are slow to compare."""
 
 
-def corrections(before: str, after: str) -> list[tuple[str, str]] | None:
+def find_spelling_corrections(before: str, after: str) -> list[tuple[str, str]] | None:
     """Return the (old, new) pairs of corrected words, or None if more than the spelling changed.
 
     Case, whitespace and punctuation may change freely. No word may be added, removed or moved, and no
     number may change.
     """
-    old, new = _words(before), _words(after)
+    old, new = _split_words(before), _split_words(after)
     if len(old) != len(new):  # A space was added or removed.
         same_symbols = [word for word in old if not word.isalpha()] == [
             word for word in new if not word.isalpha()
         ]
-        if not same_symbols or _plain("".join(old)) != _plain("".join(new)):
+        if not same_symbols or _strip_case_and_accents("".join(old)) != _strip_case_and_accents("".join(new)):
             return None
         changes = SequenceMatcher(a=old, b=new, autojunk=False).get_opcodes()
         return [
@@ -52,11 +52,16 @@ def corrections(before: str, after: str) -> list[tuple[str, str]] | None:
         if old_word.casefold() != new_word.casefold()
     ]
     return (
-        pairs if all(_is_slip(_plain(old_word), _plain(new_word)) for old_word, new_word in pairs) else None
+        pairs
+        if all(
+            _is_typo(_strip_case_and_accents(old_word), _strip_case_and_accents(new_word))
+            for old_word, new_word in pairs
+        )
+        else None
     )
 
 
-def _words(text: str) -> list[str]:
+def _split_words(text: str) -> list[str]:
     """Split a text into words, collapsing an accidentally doubled word."""
     words = _WORD.findall(normalize("NFC", text))
     return [
@@ -66,28 +71,31 @@ def _words(text: str) -> list[str]:
     ]
 
 
-def _plain(word: str) -> str:
+def _strip_case_and_accents(word: str) -> str:
     return "".join(char for char in normalize("NFD", word.casefold()) if not combining(char))
 
 
-def _is_slip(was: str, now: str) -> bool:
-    shorter, longer = sorted((was, now), key=len)
-    if was == now or _NEGATIONS.intersection((was, now)):
-        return was == now
-    if _AMOUNT.fullmatch(was) and _AMOUNT.fullmatch(now):
+def _is_typo(old_word: str, new_word: str) -> bool:
+    shorter, longer = sorted((old_word, new_word), key=len)
+    if old_word == new_word or _NEGATIONS.intersection((old_word, new_word)):
+        return old_word == new_word
+    if _AMOUNT.fullmatch(old_word) and _AMOUNT.fullmatch(new_word):
         return False
-    if not (was.isalpha() and now.isalpha()) or not _SHORTEST <= len(longer) <= _LONGEST:
+    if (
+        not (old_word.isalpha() and new_word.isalpha())
+        or not _MIN_WORD_LENGTH <= len(longer) <= _MAX_WORD_LENGTH
+    ):
         return False
-    if east_asian_width(was[0]) == "W":  # Each character is a word, so an extra one can negate.
-        return len(was) == len(now) and _count_edits(was, now) <= 1
+    if east_asian_width(old_word[0]) == "W":  # Each character is a word, so an extra one can negate.
+        return len(old_word) == len(new_word) and _count_edits(old_word, new_word) <= 1
     if longer.endswith(shorter):  # legal, illegal
         return False
     # A different prefix often reverses the meaning: increase, decrease.
-    max_edits = 2 if len(shorter) >= _LONG and was[:2] == now[:2] else 1
-    return _count_edits(was, now) <= max_edits
+    max_edits = 2 if len(shorter) >= _TWO_TYPOS_LENGTH and old_word[:2] == new_word[:2] else 1
+    return _count_edits(old_word, new_word) <= max_edits
 
 
-def corrected_answers(before: Sequence[str], after: Sequence[str]) -> list[tuple[str, str]] | None:
+def find_option_corrections(before: Sequence[str], after: Sequence[str]) -> list[tuple[str, str]] | None:
     """Return the spelling corrections in a poll's options, or None if more than the spelling changed.
 
     Ballots refer to options by position, so no option may be corrected into another one.
@@ -96,24 +104,25 @@ def corrected_answers(before: Sequence[str], after: Sequence[str]) -> list[tuple
         return None
     all_pairs = []
     for index, (old_label, new_label) in enumerate(zip(before, after, strict=True)):
-        pairs = corrections(old_label, new_label)
+        pairs = find_spelling_corrections(old_label, new_label)
         others = (other for other_index, other in enumerate(before) if other_index != index)
         if pairs is None or (
-            old_label != new_label and any(corrections(other, new_label) is not None for other in others)
+            old_label != new_label
+            and any(find_spelling_corrections(other, new_label) is not None for other in others)
         ):
             return None
         all_pairs += pairs
     return all_pairs
 
 
-def _count_edits(one: str, other: str) -> int:
+def _count_edits(source: str, target: str) -> int:
     """Count the letters that are missing, added, wrong, or swapped with a neighbour (Damerau-Levenshtein)."""
-    rows: list[list[int]] = [[*range(len(other) + 1)]]
-    for i, letter in enumerate(one):
+    rows: list[list[int]] = [[*range(len(target) + 1)]]
+    for i, letter in enumerate(source):
         row = [i + 1]
-        for j, target_letter in enumerate(other):
+        for j, target_letter in enumerate(target):
             distance = min(rows[i][j + 1] + 1, row[j] + 1, rows[i][j] + (letter != target_letter))
-            if i and j and letter == other[j - 1] and target_letter == one[i - 1]:
+            if i and j and letter == target[j - 1] and target_letter == source[i - 1]:
                 distance = min(distance, rows[i - 1][j - 1] + 1)
             row.append(distance)
         rows.append(row)

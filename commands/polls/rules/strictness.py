@@ -10,23 +10,25 @@ from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.thresholds import Threshold
 
 
-def loosened(rules: PollRules, charter: PollRules) -> tuple[str, ...]:
+def list_weaker_rules(rules: PollRules, charter: PollRules) -> tuple[str, ...]:
     """List the fields in which `rules` are weaker than `charter`, or just `method` if the methods differ."""
     if rules.method is not charter.method:
         return ("method",)
     return tuple(
-        name for name, is_weaker in _WEAKER.items() if is_weaker(getattr(rules, name), getattr(charter, name))
+        name
+        for name, is_weaker in _WEAKNESS_TESTS.items()
+        if is_weaker(getattr(rules, name), getattr(charter, name))
     )
 
 
-def _laxer(mine: Threshold | None, theirs: Threshold | None) -> bool:
-    return theirs is not None and (mine is None or not mine.implies(theirs))
+def _is_weaker_threshold(proposed: Threshold | None, required: Threshold | None) -> bool:
+    return required is not None and (proposed is None or not proposed.implies(required))
 
 
-_WEAKER: Final[Mapping[str, Callable[[Any, Any], Any]]] = {
-    "threshold": _laxer,
+_WEAKNESS_TESTS: Final[Mapping[str, Callable[[Any, Any], Any]]] = {
+    "threshold": _is_weaker_threshold,
     "quorum": lt,
-    "group_threshold": _laxer,
+    "group_threshold": _is_weaker_threshold,
     "group_quorum": lt,
     "groups": lt,
     "counting": ne,
@@ -36,7 +38,7 @@ _WEAKER: Final[Mapping[str, Callable[[Any, Any], Any]]] = {
     "most_against": gt,
     "most_opposed": lambda proposed, required: required > 0 and not 0 < proposed <= required,
     "most_abstaining": gt,
-    "roll_quorum": _laxer,
+    "roll_quorum": _is_weaker_threshold,
     "cap": lambda proposed, required: required > 0 and not 0 < proposed <= required,
     "ratio": lt,
 }

@@ -5,11 +5,11 @@ from typing import Final
 
 from bot.i18n.input_words import compile_localized
 from bot.models.charter_values import parse_ratio
-from commands.polls.rules.houses import read_ways
-from commands.polls.rules.thresholds import Threshold, read_share
+from commands.polls.rules.houses import parse_house_thresholds
+from commands.polls.rules.thresholds import Threshold, parse_share
 
 
-def read_threshold(typed: str) -> str:
+def validate_threshold_text(text: str) -> str:
     """Return the text unchanged if it is a threshold, a set of house thresholds or a supermajority ratio.
 
     Which of these applies depends on the voting method, so the text is interpreted later.
@@ -17,16 +17,16 @@ def read_threshold(typed: str) -> str:
     Raises:
         ValueError: The text is none of them.
     """
-    for parse in (Threshold.parse, read_ways, parse_ratio):
+    for parse in (Threshold.parse, parse_house_thresholds, parse_ratio):
         try:
-            parse(typed)
+            parse(text)
         except ValueError:
             continue
-        return typed
-    raise ValueError(typed)
+        return text
+    raise ValueError(text)
 
 
-def read_quorum(typed: str) -> Fraction | int | Threshold:
+def parse_quorum_input(text: str) -> Fraction | int | Threshold:
     """Parse a quorum as a number of voters, a share, or a threshold such as "majority" or ">1/2".
 
     A bare "1" is the share, meaning everyone.
@@ -34,13 +34,13 @@ def read_quorum(typed: str) -> Fraction | int | Threshold:
     Raises:
         ValueError: The text is none of them.
     """
-    match = compile_localized(_PEOPLE).fullmatch(typed.casefold().strip())
-    if match and typed.strip() != "1":
+    match = compile_localized(_VOTER_COUNT).fullmatch(text.casefold().strip())
+    if match and text.strip() != "1":
         return int(match[1])
     try:
-        return read_share(typed)
+        return parse_share(text)
     except ValueError:
-        return Threshold.parse(typed)
+        return Threshold.parse(text)
 
 
-_PEOPLE: Final = r"(?:{at least} )?([1-9][0-9]{0,5})(?: (?:{people}|person|{members}|{votes}|voters))?"
+_VOTER_COUNT: Final = r"(?:{at least} )?([1-9][0-9]{0,5})(?: (?:{people}|person|{members}|{votes}|voters))?"

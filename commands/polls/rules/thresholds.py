@@ -15,8 +15,8 @@ from typing import Final
 from bot.frozen import frozen
 from bot.i18n.input_words import compile_localized, keyword_set, to_english_keywords
 
-_LONGEST: Final = 64  # Longer input is rejected as malformed.
-_FINEST: Final = 10**12  # Ensures that a formatted fraction can be parsed again.
+_MAX_INPUT_LENGTH: Final = 64  # Longer input is rejected as malformed.
+_DENOMINATOR_LIMIT: Final = 10**12  # Ensures that a formatted fraction can be parsed again.
 _HALF: Final = Fraction(1, 2)
 
 
@@ -31,22 +31,22 @@ class ThresholdBase(StrEnum):
     """All eligible voters, so that abstention and absence count as not in favour, as in the GNSO Council."""
 
 
-class FractionFault(StrEnum):
+class FractionErrorCode(StrEnum):
     """The reason why a threshold or quorum is invalid."""
 
     SYNTAX = "syntax"
     """The text is not a fraction, a percentage or a recognised word."""
-    RANGE = "range"
+    OUT_OF_RANGE = "range"
     """The value is outside 0 to 1, or is a threshold that every count or no count would meet."""
 
 
-class BadFraction(ValueError):
+class InvalidFractionError(ValueError):
     """A threshold or quorum that cannot be parsed, with the offending text and an error code."""
 
-    def __init__(self, typed: str, fault: FractionFault) -> None:
-        super().__init__(f"{fault}: {typed[:_LONGEST]!r}")
-        self.typed = typed
-        self.fault = fault
+    def __init__(self, text: str, code: FractionErrorCode) -> None:
+        super().__init__(f"{code}: {text[:_MAX_INPUT_LENGTH]!r}")
+        self.text = text
+        self.code = code
 
 
 @frozen
@@ -59,32 +59,32 @@ class Threshold:
 
     fraction: Fraction
     strict: bool
-    of: ThresholdBase = ThresholdBase.VOTING
+    base: ThresholdBase = ThresholdBase.VOTING
 
     def __post_init__(self) -> None:
-        if not is_share(self.fraction) or self.fraction == (1 if self.strict else 0):
+        if not is_valid_share(self.fraction) or self.fraction == (1 if self.strict else 0):
             raise ValueError(f"no such threshold: {self}")
 
-    def needed(self, base: int) -> int:
+    def count_required_votes(self, base: int) -> int:
         """Return the fewest votes in favour, at least 1, that meet the threshold out of `base` ballots or seats."""
         quotient, remainder = divmod(self.fraction.numerator * base, self.fraction.denominator)
         return max(1, quotient + (1 if self.strict or remainder else 0))
 
-    def met(self, votes: int, base: int) -> bool:
+    def is_met(self, votes: int, base: int) -> bool:
         """Return whether `votes` in favour out of `base` meet the threshold. A base of 0 never does."""
-        return base > 0 and votes >= self.needed(base)
+        return base > 0 and votes >= self.count_required_votes(base)
 
     def implies(self, other: Threshold) -> bool:
         """Return whether every count that meets this threshold also meets `other`. A wider base is stricter."""
         is_as_high = (self.fraction, self.strict) >= (other.fraction, other.strict)
-        return is_as_high and _WIDTH[self.of] >= _WIDTH[other.of]
+        return is_as_high and _BASE_WIDTH[self.base] >= _BASE_WIDTH[other.base]
 
     def __str__(self) -> str:
         """Return the canonical form, such as `>=2/3 of roll`, which `parse` accepts."""
-        return f"{'>' if self.strict else '>='}{self.fraction} of {self.of}"
+        return f"{'>' if self.strict else '>='}{self.fraction} of {self.base}"
 
     @classmethod
-    def parse(cls, typed: str, of: ThresholdBase = ThresholdBase.VOTING) -> Threshold:
+    def parse(cls, text: str, default_base: ThresholdBase = ThresholdBase.VOTING) -> Threshold:
         """Parse a threshold such as `2/3`, `60%`, `>1/2`, `>=2/3 of roll`, `majority` or `unanimity`.
 
         A bare fraction means "at least", as in the two-thirds vote of Robert's Rules. A bare half means
@@ -93,43 +93,43 @@ class Threshold:
         Raises:
             InvalidFractionError: The text is malformed or out of range.
         """
-        amount = _plain(typed)
-        match = re.fullmatch(_FIGURES, amount) or compile_localized(_THRESHOLD).fullmatch(amount)
+        amount = _normalize(text)
+        match = re.fullmatch(_NUMERIC_THRESHOLD, amount) or compile_localized(_THRESHOLD).fullmatch(amount)
         if match is None:
-            raise BadFraction(typed, FractionFault.SYNTAX)
+            raise InvalidFractionError(text, FractionErrorCode.SYNTAX)
         sign, amount, base = match.groups()
-        if not sign and amount in _MAJORITY:
+        if not sign and amount in _MAJORITY_KEYWORDS:
             fraction, strict = _HALF, True
         else:
-            fraction = _fraction(typed, amount)
-            strict = (sign != ">=" and sign in _MORE) or (not sign and fraction == _HALF)
+            fraction = _parse_fraction(text, amount)
+            strict = (sign != ">=" and sign in _MORE_THAN_KEYWORDS) or (not sign and fraction == _HALF)
         try:
-            return cls(fraction, strict, ThresholdBase(base) if base else of)
+            return cls(fraction, strict, ThresholdBase(base) if base else default_base)
         except ValueError:
-            raise BadFraction(typed, FractionFault.RANGE) from None
+            raise InvalidFractionError(text, FractionErrorCode.OUT_OF_RANGE) from None
 
 
-def read_share(typed: str) -> Fraction:
+def parse_share(text: str) -> Fraction:
     """Parse a share from 0 to 1, such as `1/3`, `50%` or `0.5`.
 
     Raises:
         InvalidFractionError: The text is malformed or out of range.
     """
-    share = _fraction(typed, _plain(typed))
-    if not is_share(share):
-        raise BadFraction(typed, FractionFault.RANGE)
+    share = _parse_fraction(text, _normalize(text))
+    if not is_valid_share(share):
+        raise InvalidFractionError(text, FractionErrorCode.OUT_OF_RANGE)
     return share
 
 
-def is_share(value: Fraction) -> bool:
+def is_valid_share(value: Fraction) -> bool:
     """Return whether a fraction is from 0 to 1, with a denominator small enough to be parsed again."""
-    return 0 <= value <= 1 and value.denominator < _FINEST
+    return 0 <= value <= 1 and value.denominator < _DENOMINATOR_LIMIT
 
 
-_MORE: Final = keyword_set(">, more than, over")
-_WIDTH: Final = {ThresholdBase.VOTING: 0, ThresholdBase.CAST: 1, ThresholdBase.ROLL: 2}
-_MAJORITY: Final = keyword_set("majority, simple, 50%+1, half plus one")
-_SHARES: Final = {
+_MORE_THAN_KEYWORDS: Final = keyword_set(">, more than, over")
+_BASE_WIDTH: Final = {ThresholdBase.VOTING: 0, ThresholdBase.CAST: 1, ThresholdBase.ROLL: 2}
+_MAJORITY_KEYWORDS: Final = keyword_set("majority, simple, 50%+1, half plus one")
+_NAMED_SHARES: Final = {
     "half": _HALF,
     "third": Fraction(1, 3),
     "quarter": Fraction(1, 4),
@@ -139,7 +139,7 @@ _SHARES: Final = {
 }
 """Shares in words, without their articles."""
 _ARTICLE: Final = r"(?:{a}n?|one|{the}) "
-_FIGURES: Final = r"(>=|>|≥|) ?([0-9][0-9/.,%⁄]*)(?: of (cast|voting|roll))?"
+_NUMERIC_THRESHOLD: Final = r"(>=|>|≥|) ?([0-9][0-9/.,%⁄]*)(?: of (cast|voting|roll))?"
 """The stored form, which needs no translated keywords."""
 _THRESHOLD: Final = r"(>=|>|≥|{more than}|over|{at least}|) ?(.+?)(?: majority)?(?: of (cast|voting|roll))?"
 _RATIO: Final = r"([0-9]{1,12}) ?[/⁄] ?([0-9]{1,12})"
@@ -149,21 +149,27 @@ MAJORITY: Final = Threshold(_HALF, strict=True)
 """A simple majority: more than half of the votes for and against (Robert's Rules). This is the default."""
 
 
-def _plain(typed: str) -> str:
+def _normalize(text: str) -> str:
     """Normalise case, whitespace and characters such as `½`. Overlong text becomes "", which is invalid."""
-    return " ".join(unicodedata.normalize("NFKC", typed).casefold().split()) if len(typed) <= _LONGEST else ""
+    return (
+        " ".join(unicodedata.normalize("NFKC", text).casefold().split())
+        if len(text) <= _MAX_INPUT_LENGTH
+        else ""
+    )
 
 
-def _fraction(typed: str, amount: str) -> Fraction:
+def _parse_fraction(text: str, amount: str) -> Fraction:
     """Parse an `amount` such as `2/3`, `66.7%`, `0.6` or `two thirds`. Errors quote the original `text`."""
     words = compile_localized(_ARTICLE).sub("", amount.replace("-", " "), count=1)
-    if named := [_SHARES[word] for word in (words, *to_english_keywords(words)) if word in _SHARES]:
+    if named := [
+        _NAMED_SHARES[word] for word in (words, *to_english_keywords(words)) if word in _NAMED_SHARES
+    ]:
         return named[0]
     if ratio := re.fullmatch(_RATIO, amount):
         numerator, denominator = int(ratio[1]), int(ratio[2])
         if denominator == 0:
-            raise BadFraction(typed, FractionFault.RANGE)
+            raise InvalidFractionError(text, FractionErrorCode.OUT_OF_RANGE)
         return Fraction(numerator, denominator)
     if decimal := re.fullmatch(_DECIMAL, amount):
         return Fraction(decimal[1].replace(",", ".")) / (100 if decimal[2] else 1)
-    raise BadFraction(typed, FractionFault.SYNTAX)
+    raise InvalidFractionError(text, FractionErrorCode.SYNTAX)

@@ -14,52 +14,52 @@ from typing import Final
 
 from bot.frozen import frozen
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.results import PollResult, Slot
+from commands.polls.rules.results import PollResult, SlotAvailability
 from commands.polls.rules.scores import parse_scores
 from commands.polls.rules.verdict import ResultReason
 
-NIGHT: Final = 22
-MORNING: Final = 7
-STAMP: Final = "%Y-%m-%dT%H:%MZ"
+NIGHT_START_HOUR: Final = 22
+NIGHT_END_HOUR: Final = 7
+SLOT_FORMAT: Final = "%Y-%m-%dT%H:%MZ"
 """The format of a time slot stored as a poll option. It is in UTC and sorts chronologically."""
 
 
-def stamp_of(at: date) -> str:
+def format_slot(start: date) -> str:
     """Format a datetime (in UTC) or a date as a poll option. A date is the same in every time zone."""
-    return f"{at.astimezone(UTC):{STAMP}}" if isinstance(at, datetime) else at.isoformat()
+    return f"{start.astimezone(UTC):{SLOT_FORMAT}}" if isinstance(start, datetime) else start.isoformat()
 
 
-def is_day(stamp: str) -> bool:
+def is_all_day_slot(slot_key: str) -> bool:
     """Return whether a stored time slot is a date without a time."""
-    return "T" not in stamp
+    return "T" not in slot_key
 
 
-def moment(stamp: str) -> datetime:
+def parse_slot(slot_key: str) -> datetime:
     """Parse a stored time slot into a UTC datetime. An all-day slot gives noon."""
-    if is_day(stamp):
-        return datetime.combine(date.fromisoformat(stamp), time(12), UTC)
-    return datetime.strptime(stamp, STAMP).replace(tzinfo=UTC)
+    if is_all_day_slot(slot_key):
+        return datetime.combine(date.fromisoformat(slot_key), time(12), UTC)
+    return datetime.strptime(slot_key, SLOT_FORMAT).replace(tzinfo=UTC)
 
 
 @frozen
-class Answer:
+class AvailabilityResponse:
     """One voter's stored choice in a scheduling poll, with their region and time zone."""
 
     region: str
-    zone: str
+    timezone: str
     choice: str
 
 
-def is_unsocial(at: datetime) -> bool:
+def is_night_time(local_time: datetime) -> bool:
     """Return whether a local time is between 22:00 and 07:00."""
-    return at.hour >= NIGHT or at.hour < MORNING
+    return local_time.hour >= NIGHT_START_HOUR or local_time.hour < NIGHT_END_HOUR
 
 
-def suggest(
+def suggest_meeting_time(
     result: PollResult,
     options: Sequence[str],
-    answers: Iterable[Answer],
-    clock: Callable[[datetime, str], datetime],
+    responses: Iterable[AvailabilityResponse],
+    to_local_time: Callable[[datetime, str], datetime],
 ) -> PollResult:
     """Return the result with each slot's availability and the suggested slot added.
 
@@ -73,41 +73,47 @@ def suggest(
 
     `to_local_time` converts a datetime to a named time zone.
     """
-    respondents = tuple(answers)
+    respondents = tuple(responses)
     if not respondents:
         return result
     candidates = [
-        _slot(f"#{number}", slot_key, respondents, clock) for number, slot_key in enumerate(options, 1)
+        _evaluate_slot(f"#{number}", slot_key, respondents, to_local_time)
+        for number, slot_key in enumerate(options, 1)
     ]
     possible = [candidate for candidate in candidates if candidate[0].yes + candidate[0].maybe]
     well_attended = [
         candidate for candidate in possible if 2 * (candidate[0].yes + candidate[0].maybe) >= len(respondents)
     ]
-    best = min(well_attended or possible, key=_burden, default=None)
+    best = min(well_attended or possible, key=_sort_key, default=None)
     suggestion = ((best[0].option, best[0].yes + best[0].maybe),) if best else ()
-    verdict = replace(result.verdict, case=ResultReason.TIME, answers=suggestion)
+    verdict = replace(result.verdict, case=ResultReason.MEETING_TIME, answers=suggestion)
     return replace(result, verdict=verdict, slots=tuple(slot for slot, _ in candidates))
 
 
-def _slot(
-    option: str, stamp: str, answers: Sequence[Answer], clock: Callable[[datetime, str], datetime]
-) -> tuple[Slot, Fraction]:
+def _evaluate_slot(
+    option: str,
+    slot_key: str,
+    responses: Sequence[AvailabilityResponse],
+    to_local_time: Callable[[datetime, str], datetime],
+) -> tuple[SlotAvailability, Fraction]:
     """Return a slot's availability, and the share of the worst-affected region for which it is at night."""
     respondents: Counter[str] = Counter()
     at_night: Counter[str] = Counter()
     ratings: Counter[int] = Counter()
-    timezones = {response.zone for response in answers}
+    timezones = {response.timezone for response in responses}
     is_night = {
-        timezone: not is_day(stamp) and is_unsocial(clock(moment(stamp), timezone)) for timezone in timezones
+        timezone: not is_all_day_slot(slot_key)
+        and is_night_time(to_local_time(parse_slot(slot_key), timezone))
+        for timezone in timezones
     }
-    for response in answers:
+    for response in responses:
         respondents[response.region] += 1
-        at_night[response.region] += is_night[response.zone]
+        at_night[response.region] += is_night[response.timezone]
         ratings[parse_scores(VotingMethod.AVAILABILITY, response.choice).get(option, 0)] += 1
     worst_share = max(Fraction(at_night[region], respondents[region]) for region in respondents)
-    return Slot(option, ratings[2], ratings[1], at_night.total()), worst_share
+    return SlotAvailability(option, ratings[2], ratings[1], at_night.total()), worst_share
 
 
-def _burden(time: tuple[Slot, Fraction]) -> tuple[Fraction, int, int, int]:
-    slot, worst_share = time
+def _sort_key(candidate: tuple[SlotAvailability, Fraction]) -> tuple[Fraction, int, int, int]:
+    slot, worst_share = candidate
     return worst_share, slot.unsocial, -slot.yes, -slot.maybe

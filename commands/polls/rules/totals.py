@@ -6,40 +6,46 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from commands.polls.rules.affiliation_caps import capped
-from commands.polls.rules.ballots import list_choices, picks
+from commands.polls.rules.affiliation_caps import apply_affiliation_cap
+from commands.polls.rules.ballots import list_choices, split_choice
 from commands.polls.rules.methods import ABSTAIN, BallotType, VotingMethod
-from commands.polls.rules.poll_rules import LEAST_SECRET, PollRules, RollSize, roll_total, votes_needed
-from commands.polls.rules.quorum import Apart, votes_that_decide
-from commands.polls.rules.rankings import tiers_of
+from commands.polls.rules.poll_rules import (
+    MIN_SECRET_VOTES,
+    PollRules,
+    RollSize,
+    count_quorum_votes,
+    sum_roll,
+)
+from commands.polls.rules.quorum import QuorumExclusions, calculate_effective_quorum
+from commands.polls.rules.rankings import parse_tiers
 from commands.polls.rules.results import BallotCount, ResultRow
-from commands.polls.rules.scores import LEVELS, NONE, parse_scores
-from commands.polls.rules.secrecy import FEW
+from commands.polls.rules.scores import ALL_LOWEST, RATING_SCALES, parse_scores
+from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES
 
 
-def overall(
+def make_overall_row(
     rules: PollRules,
     options: Sequence[str],
     roll: Sequence[RollSize],
-    rows: Sequence[BallotCount],
-    apart: Apart,
+    counts: Sequence[BallotCount],
+    exclusions: QuorumExclusions,
 ) -> ResultRow:
     """Add up the ballots of all voters and calculate the quorums.
 
     A secret poll's counts are withheld if it has a single vote, or too few votes to be either binding or anonymous.
     """
-    total = roll_total(roll)
-    quorum = max(votes_needed(rules.quorum, total.available), LEAST_SECRET if rules.secret else 0)
-    quorum = max(quorum, rules.roll_quorum.needed(total.seats) if rules.roll_quorum else 0)
-    row = _line(rules, options, None, total, quorum, rows)
-    decision_quorum = votes_that_decide(rules.turnout, total.seats, apart)
-    if rules.secret and 0 < row.voted < max(LEAST_SECRET, min(decision_quorum, FEW)):
+    total = sum_roll(roll)
+    quorum = max(count_quorum_votes(rules.quorum, total.available), MIN_SECRET_VOTES if rules.secret else 0)
+    quorum = max(quorum, rules.roll_quorum.count_required_votes(total.seats) if rules.roll_quorum else 0)
+    row = _make_row(rules, options, None, total, quorum, counts)
+    decision_quorum = calculate_effective_quorum(rules.turnout, total.seats, exclusions)
+    if rules.secret and 0 < row.voted < max(MIN_SECRET_VOTES, min(decision_quorum, MIN_ANONYMOUS_VOTES)):
         row = replace(row, counts=(), withheld=True)
     return replace(row, turnout=decision_quorum)
 
 
-def by_group(
-    rules: PollRules, options: Sequence[str], roll: Sequence[RollSize], rows: Sequence[BallotCount]
+def make_group_rows(
+    rules: PollRules, options: Sequence[str], roll: Sequence[RollSize], counts: Sequence[BallotCount]
 ) -> tuple[ResultRow, ...]:
     """Add up the ballots of each stakeholder group. No group quorum applies to voters without a group.
 
@@ -47,21 +53,23 @@ def by_group(
         ValueError: A ballot's group is not on the roll, or a group has more ballots than voters.
     """
     by_stakeholder: dict[str, list[BallotCount]] = {size.stakeholder: [] for size in roll}
-    for count in rows:
+    for count in counts:
         if count.stakeholder not in by_stakeholder:
             raise ValueError(f"not on the roll: {count}")
         by_stakeholder[count.stakeholder].append(count)
     group_rows = []
     for size in roll:
-        quorum = votes_needed(rules.group_quorum, size.available) if size.stakeholder else 0
-        group_row = _line(rules, options, size.stakeholder, size, quorum, by_stakeholder[size.stakeholder])
-        if group_row.voted > group_row.seats:
+        quorum = count_quorum_votes(rules.group_quorum, size.available) if size.stakeholder else 0
+        group_row = _make_row(
+            rules, options, size.stakeholder, size, quorum, by_stakeholder[size.stakeholder]
+        )
+        if group_row.voted > group_row.voters:
             raise ValueError(f"more votes than seats: {group_row}")
         group_rows.append(group_row)
     return tuple(group_rows)
 
 
-def _line(
+def _make_row(
     rules: PollRules,
     options: Sequence[str],
     stakeholder: str | None,
@@ -70,13 +78,13 @@ def _line(
     rows: Sequence[BallotCount],
 ) -> ResultRow:
     voted = sum(row.ballots for row in rows)
-    counted = capped(rows, rules.cap)
-    counts = dict.fromkeys(columns(rules, options), 0)
+    counted = apply_affiliation_cap(rows, rules.cap)
+    counts = dict.fromkeys(list_result_columns(rules, options), 0)
     for row in counted:
-        for column, number in added_by(rules.method, row.choice).items():
+        for column, number in count_ballot_columns(rules.method, row.choice).items():
             counts[column] = counts.get(column, 0) + row.ballots * number
     if rules.method is VotingMethod.HUM:
-        counts = _loudness(counts, voted) if stakeholder is None else {}
+        counts = _calculate_hum_volumes(counts, voted) if stakeholder is None else {}
     return ResultRow(
         stakeholder,
         size.seats,
@@ -88,7 +96,7 @@ def _line(
     )
 
 
-def columns(rules: PollRules, options: Sequence[str]) -> tuple[str, ...]:
+def list_result_columns(rules: PollRules, options: Sequence[str]) -> tuple[str, ...]:
     """List the keys that a result row counts: the choices, or a yes and a maybe key for each time slot."""
     choices = list_choices(rules, options)
     if rules.method is VotingMethod.AVAILABILITY:
@@ -96,34 +104,34 @@ def columns(rules: PollRules, options: Sequence[str]) -> tuple[str, ...]:
     return choices
 
 
-def added_by(method: VotingMethod, choice: str) -> dict[str, int]:
+def count_ballot_columns(method: VotingMethod, choice: str) -> dict[str, int]:
     """Return the amount that one ballot with this stored choice adds to each result column."""
-    match method.traits.form:
+    match method.traits.ballot_type:
         case BallotType.RANKING:
-            first = tiers_of(choice)[:1]
+            first = parse_tiers(choice)[:1]
             return {f"#{option + 1}": 1 for tier in first for option in tier} or {ABSTAIN: 1}
-        case BallotType.MARKS if method is VotingMethod.AVAILABILITY:
-            return {} if choice == NONE else dict.fromkeys(picks(choice), 1)
-        case BallotType.MARKS:
+        case BallotType.RATINGS if method is VotingMethod.AVAILABILITY:
+            return {} if choice == ALL_LOWEST else dict.fromkeys(split_choice(choice), 1)
+        case BallotType.RATINGS:
             return {ABSTAIN: 1} if choice == ABSTAIN else parse_scores(method, choice)
         case _:
-            return dict.fromkeys(picks(choice), 1)
+            return dict.fromkeys(split_choice(choice), 1)
 
 
-def _loudness(counts: dict[str, int], voted: int) -> dict[str, int]:
+def _calculate_hum_volumes(counts: dict[str, int], voted: int) -> dict[str, int]:
     """Reduce each option's hum to a volume from 1 to 3, which reveals nothing about individuals."""
-    if voted < FEW:
+    if voted < MIN_ANONYMOUS_VOTES:
         return {}
-    max_volume = voted * (len(LEVELS[VotingMethod.HUM]) - 1)
+    max_volume = voted * (len(RATING_SCALES[VotingMethod.HUM]) - 1)
     return {
         option_key: 1 + (3 * volume >= max_volume) + (3 * volume > 2 * max_volume)
         for option_key, volume in counts.items()
     }
 
 
-def rankings(rules: PollRules, rows: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
+def count_rankings(rules: PollRules, counts: Iterable[BallotCount]) -> tuple[tuple[str, int], ...]:
     """Return each distinct ranking with its number of ballots, after applying the affiliation cap."""
     counted: Counter[str] = Counter()
-    for row in capped(rows, rules.cap):
+    for row in apply_affiliation_cap(counts, rules.cap):
         counted[row.choice] += row.ballots
     return tuple(sorted(counted.items()))

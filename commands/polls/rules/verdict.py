@@ -11,13 +11,13 @@ class ResultReason(StrEnum):
     """The reason for a poll's result. Each member's description names the `Verdict` fields that explain it."""
 
     NOBODY_VOTED = "nobody voted"
-    QUORUM = "quorum"
+    NO_QUORUM = "quorum"
     """`voted` of `seats` voted, and the quorum is `needed`."""
     POSTPONED = "postponed"
     """`abstained` of `voted` abstained, which exceeds the limit."""
     WITHHELD = "withheld"
     """`voted` of `seats` voted in secret, too few to show the counts. The decision quorum is `needed`."""
-    GROUP_QUORUM = "quorum of stakeholder groups"
+    NO_GROUP_QUORUM = "quorum of stakeholder groups"
     """The stakeholder groups in `groups` did not reach their quorum."""
     TOO_FEW_GROUPS = "too few stakeholder groups"
     """`voted_groups` stakeholder groups voted, and `needed` are required."""
@@ -27,11 +27,11 @@ class ResultReason(StrEnum):
     """`objections` voters chose a blocking step of the scale."""
     GROUPS_AGAINST = "stakeholder groups against"
     """`missed` of `asked` stakeholder groups, named in `groups`, did not meet the threshold."""
-    THRESHOLD = "threshold"
+    BELOW_THRESHOLD = "threshold"
     """`yes` voted in favour and `no` against, and `needed` votes in favour are required."""
-    MINORITY = "minority"
+    REJECTED = "minority"
     """With `yes` in favour and `no` against, there is no majority or too much opposition."""
-    NOT_ENOUGH = "not enough"
+    LEADER_BELOW_THRESHOLD = "not enough"
     """The first of `answers` leads, but has fewer than the `needed` votes."""
     TIE = "tie"
     """The options in `answers` tie for the lead."""
@@ -45,26 +45,26 @@ class ResultReason(StrEnum):
     """`answers` lists the options with their points, winner first."""
     RANKED = "ranked"
     """`answers` lists the options in order, of which the first `winners` are elected."""
-    DEFAULT = "default answer"
+    DEFAULT_OPTION_WON = "default answer"
     """Debian method: the default option won. `preferred` compares each option with it."""
-    TIME = "time"
+    MEETING_TIME = "time"
     """`answers` holds the suggested slot and how many of `voted` can attend. It is empty if nobody can attend."""
-    PARTS = "parts"
+    MULTIPART = "parts"
     """`yes` of `asked` items passed. Each item has its own verdict."""
-    GRADED = "graded"
+    ITEMS_SCORED = "graded"
     """`answers` lists the titles of the top items with their average scores, in hundredths."""
     NONE_APPROVED = "none approved"
     """No candidate of an uncontested election has enough approvals."""
-    TO_DECLARE = "to declare"
+    NEEDS_DETERMINATION = "to declare"
     """The votes are only informative, and a person determines the outcome."""
 
 
-TOO_FEW = (
+NO_RESULT_REASONS = (
     ResultReason.NOBODY_VOTED,
-    ResultReason.QUORUM,
+    ResultReason.NO_QUORUM,
     ResultReason.POSTPONED,
     ResultReason.WITHHELD,
-    ResultReason.GROUP_QUORUM,
+    ResultReason.NO_GROUP_QUORUM,
     ResultReason.TOO_FEW_GROUPS,
 )
 """The reasons that leave a poll without a result because participation was insufficient."""
@@ -114,18 +114,18 @@ class Verdict:
     """Whether a public draw broke a tie."""
 
     @property
-    def no_result(self) -> bool:
+    def has_no_result(self) -> bool:
         """Whether participation was insufficient for any result."""
-        return self.case in TOO_FEW
+        return self.case in NO_RESULT_REASONS
 
     @property
-    def decides(self) -> bool:
+    def is_conclusive(self) -> bool:
         """Whether the question was settled either way.
 
         It was not if there is no result, a tie, or no meeting time that anyone can attend.
         """
         return not (
-            self.no_result
+            self.has_no_result
             or self.case is ResultReason.TIE
-            or (self.case is ResultReason.TIME and not self.answers)
+            or (self.case is ResultReason.MEETING_TIME and not self.answers)
         )

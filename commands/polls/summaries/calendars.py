@@ -12,16 +12,16 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 
-def dates(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
+def list_deadline_events(tx: UnitOfWork, group_id: int, since: datetime) -> Iterable[CalendarEvent]:
     """Yield a calendar event for each poll's deadline. Closing early moves it, and cancelling cancels it."""
-    for poll in reporting.with_deadline(tx, group_id, since):
+    for poll in reporting.list_with_deadline(tx, group_id, since):
         closed_at = poll.ended_at if poll.state == PollStatus.CLOSED else None
         yield CalendarEvent(
             uid=poll.key,
-            sequence=poll.entries - 1,
-            title=Text("{poll} closes: {question}", poll=Code(poll.short), question=poll.question),
-            starts=min(closed_at or poll.closes_at, poll.closes_at),
-            changed=poll.changed_at,
-            began=poll.opens_at,
-            cancelled=poll.state == PollStatus.WITHDRAWN,
+            sequence=poll.entry_count - 1,
+            title=Text("{poll} closes: {question}", poll=Code(poll.short_id), question=poll.question),
+            starts_at=min(closed_at or poll.closes_at, poll.closes_at),
+            updated_at=poll.changed_at,
+            created_at=poll.opens_at,
+            is_canceled=poll.state == PollStatus.WITHDRAWN,
         )

@@ -8,105 +8,116 @@ from typing import Final
 from bot.framework.summaries import SummaryContext, SummaryItem, SummarySection
 from bot.i18n import RelativeTime, Text
 from commands.polls.handlers.closing.outcome import get_outcome
-from commands.polls.models import CARD, PollOutcome
+from commands.polls.models import CARD_MESSAGE, PollOutcome
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.verdict import ResultReason
-from commands.polls.summaries.participation import silent_groups
+from commands.polls.summaries.participation import list_silent_stakeholders
 from storage.objections import comments
 from storage.polls import closed, polls
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
-MOST: Final = 100
+MAX_DIGEST_POLLS: Final = 100
 
 
-def decided(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_decided_polls(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """List the polls of the period in which the group adopted or rejected something."""
-    return _ended(context, SummarySection.DECIDED)
+    return _list_ended_polls(context, SummarySection.DECIDED)
 
 
-def undecided(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_undecided_polls(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """List the polls of the period that ended without an answer. Too few votes are urgent for coordinators."""
-    return _ended(context, SummarySection.UNDECIDED)
+    return _list_ended_polls(context, SummarySection.UNDECIDED)
 
 
-def _ended(context: SummaryContext[UnitOfWork], section: SummarySection) -> Iterable[SummaryItem]:
+def _list_ended_polls(context: SummaryContext[UnitOfWork], section: SummarySection) -> Iterable[SummaryItem]:
     """Yield the polls that ended, or whose outcome was determined, set aside or superseded, in the period.
 
     A poll whose outcome has yet to be determined is left out.
     """
-    for row in closed.news(context.tx, context.group.id, context.since):
+    for row in closed.list_recent_outcomes(context.tx, context.group.id, context.since):
         poll = row.poll
-        if poll.asks_everybody and poll.state == PollStatus.CLOSED:
+        if poll.is_open_call and poll.state == PollStatus.CLOSED:
             continue
         outcome = get_outcome(context.tx, row)
-        urgent = context.coordinates and poll.state == PollStatus.CLOSED and _had_too_few(outcome)
+        urgent = context.is_coordinator and poll.state == PollStatus.CLOSED and _had_too_few_votes(outcome)
         is_answered = outcome.adopted is not None
         if section is (SummarySection.DECIDED if is_answered else SummarySection.UNDECIDED):
-            text = outcome.full if context.coordinates else outcome.brief
+            text = outcome.full_text if context.is_coordinator else outcome.short_text
             ended_at = row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at
             yield SummaryItem(
                 ended_at,
                 text,
                 title=poll.question,
-                card=(CARD, poll.key),
-                urgent=urgent,
-                short=outcome.decision or poll.short,
+                card=(CARD_MESSAGE, poll.key),
+                is_urgent=urgent,
+                short_id=outcome.decision_short_id or poll.short_id,
             )
 
 
-def _had_too_few(outcome: PollOutcome) -> bool:
-    return not outcome.decision and outcome.result is not None and outcome.result.verdict.no_result
+def _had_too_few_votes(outcome: PollOutcome) -> bool:
+    return (
+        not outcome.decision_short_id and outcome.result is not None and outcome.result.verdict.has_no_result
+    )
 
 
-def to_vote_on(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_polls_to_vote_on(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the open polls with their deadlines. Members see only those that still need their vote."""
-    person_id = None if context.coordinates else context.person
-    for poll in reversed(polls.list_polls(context.tx, context.group.id, PollStatus.OPEN, person_id, MOST)):
-        is_done = (poll.asks_everybody and poll.method != VotingMethod.NAMES) or (
-            person_id is not None and (poll.place is None or poll.voted)
+    person_id = None if context.is_coordinator else context.person_id
+    for poll in reversed(
+        polls.list_polls(context.tx, context.group.id, PollStatus.OPEN, person_id, MAX_DIGEST_POLLS)
+    ):
+        is_done = (poll.is_open_call and poll.method != VotingMethod.NOMINATIONS) or (
+            person_id is not None and (poll.voter is None or poll.has_voted)
         )
         if poll.closes_at > context.now and not is_done:  # A poll past its deadline is about to be counted.
             text = Text("Closes {closes}.", closes=RelativeTime(poll.closes_at))
-            if poll.method == VotingMethod.NAMES:
+            if poll.method == VotingMethod.NOMINATIONS:
                 text = Text("Stand by {closes}.", closes=RelativeTime(poll.closes_at))
-            subject = "" if poll.method == VotingMethod.AVAILABILITY or poll.is_check_in else poll.short
+            subject = "" if poll.method == VotingMethod.AVAILABILITY or poll.is_check_in else poll.short_id
             yield SummaryItem(
                 poll.closes_at,
                 text,
                 title=poll.question,
-                card=(CARD, poll.key),
-                about=subject,
-                short=poll.short,
+                card=(CARD_MESSAGE, poll.key),
+                agenda_ids=subject,
+                short_id=poll.short_id,
                 opened_at=poll.opens_at,
             )
 
 
-def commented(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def summarize_public_comments(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the number of public comments and responses, until every comment has a response."""
-    counts = comments.in_group(context.tx, context.group.id)
+    counts = comments.count_group_comments(context.tx, context.group.id)
     if counts.comments:
         numbers = Text("{n}, {answered} answered.", n=counts.comments, answered=counts.answered)
         yield SummaryItem(context.now, numbers, label=Text("Comments"))
 
 
-def topics(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_agenda_suggestions(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the polls that a meeting should take up, because they were tied or had too few votes."""
-    for row in closed.news(context.tx, context.group.id, context.since):
+    for row in closed.list_recent_outcomes(context.tx, context.group.id, context.since):
         poll = row.poll
         if poll.state == PollStatus.CLOSED and row.decision is None:
             outcome = get_outcome(context.tx, row, public=context.group.public_from is not None)
-            if _had_too_few(outcome) or (outcome.result and outcome.result.verdict.case is ResultReason.TIE):
+            if _had_too_few_votes(outcome) or (
+                outcome.result and outcome.result.verdict.case is ResultReason.TIE
+            ):
                 yield SummaryItem(
-                    poll.ended_at or poll.closes_at, outcome.full, title=poll.question, about=poll.short
+                    poll.ended_at or poll.closes_at,
+                    outcome.full_text,
+                    title=poll.question,
+                    agenda_ids=poll.short_id,
                 )
 
 
-def coming(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_upcoming_polls(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the polls that open in the coming period and, for coordinators, the silent stakeholder groups."""
-    for poll in reversed(polls.list_polls(context.tx, context.group.id, PollStatus.SCHEDULED, None, MOST)):
+    for poll in reversed(
+        polls.list_polls(context.tx, context.group.id, PollStatus.SCHEDULED, None, MAX_DIGEST_POLLS)
+    ):
         if poll.opens_at <= context.until and not poll.is_check_in:
             text = Text("Opens {opens}.", opens=RelativeTime(poll.opens_at))
             yield SummaryItem(poll.opens_at, text, title=poll.question)
-    if context.coordinates:
-        yield from silent_groups(context)
+    if context.is_coordinator:
+        yield from list_silent_stakeholders(context)

@@ -7,7 +7,7 @@ from bot.framework.summaries import MeetingOutput, MinutesLine
 from bot.i18n import ShortDay, Text
 from bot.parse.tokenizer import parse_item_id
 from bot.rendering.phrases import end_sentence, name_or_erased, with_label
-from commands.polls.handlers.closing.determination import leaves_outcome
+from commands.polls.handlers.closing.determination import is_determined_by_person
 from commands.polls.handlers.closing.outcome import get_outcome
 from commands.polls.models import PollOutcome
 from commands.polls.views.labels import join_sentences
@@ -18,51 +18,51 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 
-def _told_of(tx: UnitOfWork, group_id: int, short: str) -> Poll | None:
+def _find_poll(tx: UnitOfWork, group_id: int, short_id: str) -> Poll | None:
     """Return the poll with a short id, unless it is a check-in, which minutes leave out."""
-    number, item_number = parse_item_id(short, "p")
+    number, item_number = parse_item_id(short_id, "p")
     poll = polls.find_by_number(tx, group_id, number, None, item_number)
     return None if poll is None or poll.is_check_in else poll
 
 
-def minutes_of_opened(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+def make_opened_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
     """Build the minutes line for a poll that was opened, or return None if it is not to be minuted.
 
     The line for a meeting's agreement also gives the outcome, once there is one.
     """
-    poll = _told_of(tx, group_id, short)
+    poll = _find_poll(tx, group_id, short_id)
     if poll is None or poll.state == PollStatus.WITHDRAWN:
         return None
     deadline = ShortDay(poll.closes_at)
-    if poll.agreed_in:
-        agreed = with_label(Text("Agreed:"), link_title(end_sentence(poll.question), group_id, short))
+    if poll.meeting_short_id:
+        agreed = with_label(Text("Agreed:"), link_title(end_sentence(poll.question), group_id, short_id))
         text = Text("{agreed} Objections until {day}.", agreed=agreed, day=deadline)
-        if poll.state != PollStatus.CLOSED or pending_outcomes.of(tx, poll.id):
-            return MinutesLine(text, short, MeetingOutput.PROPOSAL)
-        outcome = _for_minutes(tx, poll)
-        return MinutesLine(join_sentences(text, outcome.full), short, _counted_as(outcome))
-    question = link_title(poll.question, group_id, short)
+        if poll.state != PollStatus.CLOSED or pending_outcomes.find_for_poll(tx, poll.id):
+            return MinutesLine(text, short_id, MeetingOutput.PROPOSAL)
+        outcome = _get_minutes_outcome(tx, poll)
+        return MinutesLine(join_sentences(text, outcome.full_text), short_id, _classify_outcome(outcome))
+    question = link_title(poll.question, group_id, short_id)
     text = Text(
         "{name} asked the members until {day}: {question}",
         name=name_or_erased(name),
         day=deadline,
         question=question,
     )
-    return MinutesLine(text, short)
+    return MinutesLine(text, short_id)
 
 
-def minutes_of_closed(tx: UnitOfWork, group_id: int, short: str, name: str) -> MinutesLine | None:
+def make_closed_minutes_line(tx: UnitOfWork, group_id: int, short_id: str, name: str) -> MinutesLine | None:
     """Build the minutes line for a poll that closed.
 
     Return None if a person determines the outcome, because the determination is minuted instead.
     """
-    poll = _told_of(tx, group_id, short)
-    if poll is None or not poll.result or leaves_outcome(poll):
+    poll = _find_poll(tx, group_id, short_id)
+    if poll is None or not poll.result or is_determined_by_person(poll):
         return None
-    return minutes_line(tx, poll)
+    return make_outcome_minutes_line(tx, poll)
 
 
-def minutes_line(tx: UnitOfWork, poll: Poll) -> MinutesLine:
+def make_outcome_minutes_line(tx: UnitOfWork, poll: Poll) -> MinutesLine:
     """Build the minutes line that states a poll's outcome.
 
     Args:
@@ -73,17 +73,17 @@ def minutes_line(tx: UnitOfWork, poll: Poll) -> MinutesLine:
         The outcome followed by the linked question. It is marked as a decision if one was recorded and
             still stands.
     """
-    outcome = _for_minutes(tx, poll)
-    question = link_title(poll.question, poll.group_id, outcome.decision or poll.short)
-    text = Text("{result} {question}", result=outcome.full, question=question)
-    return MinutesLine(text, poll.short, _counted_as(outcome))
+    outcome = _get_minutes_outcome(tx, poll)
+    question = link_title(poll.question, poll.group_id, outcome.decision_short_id or poll.short_id)
+    text = Text("{result} {question}", result=outcome.full_text, question=question)
+    return MinutesLine(text, poll.short_id, _classify_outcome(outcome))
 
 
-def _for_minutes(tx: UnitOfWork, poll: Poll) -> PollOutcome:
+def _get_minutes_outcome(tx: UnitOfWork, poll: Poll) -> PollOutcome:
     """Return the outcome for the minutes. In a public group, members read the same version as the public."""
     return get_outcome(tx, poll, public=people.get_group(tx, poll.group_id).public_from is not None)
 
 
-def _counted_as(outcome: PollOutcome) -> MeetingOutput | None:
+def _classify_outcome(outcome: PollOutcome) -> MeetingOutput | None:
     """Classify an outcome as a decision if it has a decision number and was not set aside."""
-    return MeetingOutput.DECISION if outcome.decision and outcome.adopted is not None else None
+    return MeetingOutput.DECISION if outcome.decision_short_id and outcome.adopted is not None else None

@@ -16,14 +16,14 @@ from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 QUARTER: Final = timedelta(days=91)
-SILENT: Final = 3
+SILENT_POLL_COUNT: Final = 3
 """Consecutive polls without a vote from a stakeholder group, after which coordinators are told."""
 
 
-def silent_groups(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_silent_stakeholders(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a warning for each stakeholder group that could have voted in the latest polls but did not."""
-    ended = reporting.ended(context.tx, context.group.id, context.now - QUARTER)
-    last = [poll for poll in ended if poll.state == PollStatus.CLOSED and poll.result][-SILENT:]
+    ended = reporting.list_ended_polls(context.tx, context.group.id, context.now - QUARTER)
+    last = [poll for poll in ended if poll.state == PollStatus.CLOSED and poll.result][-SILENT_POLL_COUNT:]
     silent = [
         {
             row.stakeholder
@@ -32,32 +32,32 @@ def silent_groups(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
         }
         for poll in last
     ]
-    for name in sorted(filter(None, set.intersection(*silent))) if len(last) == SILENT else ():
+    for name in sorted(filter(None, set.intersection(*silent))) if len(last) == SILENT_POLL_COUNT else ():
         text = Text(
             "{stakeholder} has not voted in the last {n} polls.",
             stakeholder=StakeholderName(capitalize_first(name)),
-            n=SILENT,
+            n=SILENT_POLL_COUNT,
         )
-        yield SummaryItem(last[0].ended_at or context.now, text, urgent=True)
+        yield SummaryItem(last[0].ended_at or context.now, text, is_urgent=True)
 
 
-def members_who_voted(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def summarize_turnout(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a line that says how many members voted in the period."""
-    turnout = reporting.turnout(context.tx, context.group.id, context.since)
+    turnout = reporting.get_combined_turnout(context.tx, context.group.id, context.since)
     if turnout.members:
         text = Text("{n} of {m} members voted in this period.", n=turnout.voted, m=turnout.members)
         yield SummaryItem(context.now, text)
 
 
-def shares(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
+def count_stakeholder_votes(context: SummaryContext[UnitOfWork]) -> Iterable[StakeholderShare]:
     """Yield the number of votes by stakeholder group, in polls that are open or closed in the period.
 
     Secret polls are included, because who took part is not secret.
     """
     counts = Counter(
-        dict(reporting.voted(context.tx, context.group.id) if context.until >= context.now else ())
+        dict(reporting.count_open_votes(context.tx, context.group.id) if context.until >= context.now else ())
     )
-    for ended in reporting.ended(context.tx, context.group.id, context.since):
+    for ended in reporting.list_ended_polls(context.tx, context.group.id, context.since):
         if (
             ended.state == PollStatus.CLOSED
             and ended.result

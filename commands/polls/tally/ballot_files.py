@@ -8,16 +8,16 @@ from typing import Final
 
 from bot.errors import invalid_argument
 from bot.i18n import Text
-from commands.polls.tally.blt import read_blt
-from commands.polls.tally.debian_sheets import is_sheet, read_sheet
+from commands.polls.tally.blt import parse_blt
+from commands.polls.tally.debian_sheets import is_tally_sheet, parse_tally_sheet
 from commands.polls.tally.elections import BallotSet
-from commands.polls.tally.json_ballots import read_export
-from commands.polls.tally.score_csv import is_table, read_points
+from commands.polls.tally.json_ballots import parse_json_ballots
+from commands.polls.tally.score_csv import is_score_csv, parse_score_csv
 
-LARGEST: Final = 8 * 2**20
+MAX_BALLOT_FILE_BYTES: Final = 8 * 2**20
 
 
-def decode(content: bytes) -> str:
+def decode_ballot_file(content: bytes) -> str:
     """Decode a file as UTF-8, UTF-16 with a byte order mark, or Windows-1252, and normalise its line endings.
 
     Old Debian tally sheets use Windows-1252.
@@ -25,9 +25,10 @@ def decode(content: bytes) -> str:
     Raises:
         CommandError: The file is too large or is not text.
     """
-    if len(content) > LARGEST:
+    if len(content) > MAX_BALLOT_FILE_BYTES:
         raise invalid_argument(
-            "file", Text("The file has more than {size} MB, and is not read.", size=LARGEST // 2**20)
+            "file",
+            Text("The file has more than {size} MB, and is not read.", size=MAX_BALLOT_FILE_BYTES // 2**20),
         )
     has_utf16_bom = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     for encoding in ("utf-16",) if has_utf16_bom else ("utf-8-sig", "cp1252"):
@@ -41,21 +42,21 @@ def decode(content: bytes) -> str:
     raise invalid_argument("file", Text("This is no text file. Save it as UTF-8, then try again."))
 
 
-def read(text: str) -> BallotSet:
+def parse_ballot_file(text: str) -> BallotSet:
     """Detect the format of a ballot file and parse it.
 
     Raises:
         CommandError: The format is not recognised, or the file is malformed. The message locates the error.
     """
     if text.lstrip().startswith("{"):
-        return read_export(text)
-    if is_sheet(text):
-        return read_sheet(text)
-    if is_table(text):
-        return read_points(text)
+        return parse_json_ballots(text)
+    if is_tally_sheet(text):
+        return parse_tally_sheet(text)
+    if is_score_csv(text):
+        return parse_score_csv(text)
     content_lines = (line for line in text.split("\n") if line.strip() and not line.lstrip().startswith("#"))
     if next(content_lines, "").lstrip()[:1].isdecimal():
-        return read_blt(text)
+        return parse_blt(text)
     raise invalid_argument(
         "file", Text("This is no ballot file. It should be BLT, CSV, a Debian tally sheet, or our own JSON.")
     )

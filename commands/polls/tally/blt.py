@@ -23,33 +23,44 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from bot.i18n import Code, Text
-from commands.polls.tally.elections import Ballot, BallotSet, Ranked, Tiers
-from commands.polls.tally.errors import MOST_WEIGHT, check_names, check_number, in_line, quoted, whole
+from commands.polls.tally.elections import Ballot, BallotSet, RankedBallot, Tiers
+from commands.polls.tally.validation import (
+    MAX_BALLOT_WEIGHT,
+    make_line_error,
+    parse_bounded_int,
+    truncate_excerpt,
+    validate_option_count,
+    validate_option_names,
+)
 
 _END: Final = "0"
 _IDENTIFIER: Final = r"\([^()]*\)\s*"
 _WITHDRAWN: Final = r"-[0-9]+(\s+-[0-9]+)*"
 _STRING: Final = re.compile(r'\s*"((?:[^"]|"")*)"')
 _UNQUOTED_COMMENT: Final = r'((?:[^"#]|"[^"]*")*)#.*'
-_MARKS: Final = str.maketrans("", "", "()#")
-_AFTER_THE_NAMES: Final = 3
+_RESERVED_CHARACTERS: Final = str.maketrans("", "", "()#")
+_MAX_TRAILING_STRINGS: Final = 3
 """The title, source and comment that may follow the names."""
 
 _Lines = Iterator[tuple[int, str]]
 
 
-def read_blt(text: str) -> BallotSet:
+def parse_blt(text: str) -> BallotSet:
     """Parse a BLT file.
 
     Raises:
         CommandError: The file is malformed. The message gives the line number.
     """
-    lines = _significant(text)
+    lines = _iter_content_lines(text)
     line, header = next(lines, (1, ""))
     if len(header.split()) != 2:
-        raise in_line(line, Text("a BLT file begins with the number of options and the number of seats."))
-    option_count, seats = (whole(number, line, least=1, most=MOST_WEIGHT) for number in header.split())
-    check_number(option_count, line)
+        raise make_line_error(
+            line, Text("a BLT file begins with the number of options and the number of seats.")
+        )
+    option_count, seats = (
+        parse_bounded_int(number, line, min_value=1, max_value=MAX_BALLOT_WEIGHT) for number in header.split()
+    )
+    validate_option_count(option_count, line)
     ballots = Counter[Ballot]()
     withdrawn: set[int] = set()
     for line, content in lines:
@@ -57,20 +68,21 @@ def read_blt(text: str) -> BallotSet:
             break
         if not ballots and re.fullmatch(_WITHDRAWN, content):
             withdrawn |= {
-                whole(number[1:], line, least=1, most=option_count) - 1 for number in content.split()
+                parse_bounded_int(number[1:], line, min_value=1, max_value=option_count) - 1
+                for number in content.split()
             }
         else:
-            weight, tiers = _ballot(content, line, option_count)
-            ballots[Ranked(tiers)] += weight
+            weight, tiers = _parse_ballot(content, line, option_count)
+            ballots[RankedBallot(tiers)] += weight
     else:
-        raise in_line(
+        raise make_line_error(
             line, Text("the file ends here, without the line {end} that ends the ballots.", end=Code(_END))
         )
-    names, title = _names(lines, option_count)
+    names, title = _parse_names(lines, option_count)
     return BallotSet(names or tuple(range(1, option_count + 1)), ballots, seats, frozenset(withdrawn), title)
 
 
-def write_blt(
+def format_blt(
     options: Sequence[str],
     seats: int,
     title: str,
@@ -85,14 +97,14 @@ def write_blt(
     if withdrawn:
         lines.append(" ".join(f"-{option + 1}" for option in sorted(withdrawn)))
     for name, weight, tiers in votes:
-        identifier = f"({name.translate(_MARKS)}) " if name else ""
+        identifier = f"({name.translate(_RESERVED_CHARACTERS)}) " if name else ""
         ranks = "".join(f"{'='.join(str(option + 1) for option in tier)} " for tier in tiers)
         lines.append(f"{identifier}{weight} {ranks}{_END}")
     names = ('"{}"'.format(name.replace('"', '""')) for name in (*options, title))
     return "\n".join((*lines, _END, *names, ""))
 
 
-def _significant(text: str) -> _Lines:
+def _iter_content_lines(text: str) -> _Lines:
     """Yield the number and content of each line that is neither blank nor a comment."""
     for number, line in enumerate(text.split("\n"), 1):
         if "#" in line and (match := re.fullmatch(_UNQUOTED_COMMENT, line)):
@@ -101,18 +113,18 @@ def _significant(text: str) -> _Lines:
             yield number, line
 
 
-def _ballot(content: str, line: int, options: int) -> tuple[int, Tiers]:
+def _parse_ballot(content: str, line: int, option_count: int) -> tuple[int, Tiers]:
     """Parse a ballot line into its weight and ranking."""
     words = (re.sub(_IDENTIFIER, "", content, count=1) if content.startswith("(") else content).split()
     if len(words) < 2 or words[-1] != _END:
         text = Text(
             "a ballot is a weight, then options, then {end}. This is {content}.",
             end=Code(_END),
-            content=quoted(content),
+            content=truncate_excerpt(content),
         )
-        raise in_line(line, text)
+        raise make_line_error(line, text)
     tiers = [
-        [whole(number, line, least=1, most=options) for number in word.split("=")]
+        [parse_bounded_int(number, line, min_value=1, max_value=option_count) for number in word.split("=")]
         for word in words[1:-1]
         if word != "-"
     ]
@@ -120,12 +132,14 @@ def _ballot(content: str, line: int, options: int) -> tuple[int, Tiers]:
     if duplicate := next(
         (option for index, option in enumerate(ranked, 1) if option in ranked[index:]), None
     ):
-        raise in_line(line, Text("this ballot names option {number} twice.", number=Code(str(duplicate))))
-    weight = whole(words[0], line, least=1, most=MOST_WEIGHT)
+        raise make_line_error(
+            line, Text("this ballot names option {number} twice.", number=Code(str(duplicate)))
+        )
+    weight = parse_bounded_int(words[0], line, min_value=1, max_value=MAX_BALLOT_WEIGHT)
     return weight, tuple(tuple(sorted(option - 1 for option in tier)) for tier in tiers)
 
 
-def _names(lines: _Lines, options: int) -> tuple[tuple[str, ...], str]:
+def _parse_names(lines: _Lines, option_count: int) -> tuple[tuple[str, ...], str]:
     """Parse the option names, if any, and the title."""
     names: list[tuple[str, int]] = []
     line = 0
@@ -133,19 +147,22 @@ def _names(lines: _Lines, options: int) -> tuple[tuple[str, ...], str]:
         position = 0
         while position < len(content):
             string = _STRING.match(content, position)
-            if string is None or len(names) == options + _AFTER_THE_NAMES:
-                raise in_line(
+            if string is None or len(names) == option_count + _MAX_TRAILING_STRINGS:
+                raise make_line_error(
                     line,
                     Text(
                         "after the ballots stand names in quotation marks. This is {content}.",
-                        content=quoted(content),
+                        content=truncate_excerpt(content),
                     ),
                 )
             names.append((string[1].replace('""', '"').strip(), line))
             position = string.end()
-    if 0 < len(names) < options:
-        raise in_line(
-            line, Text("the file names {names} of its {options} options.", names=len(names), options=options)
+    if 0 < len(names) < option_count:
+        raise make_line_error(
+            line,
+            Text("the file names {names} of its {options} options.", names=len(names), options=option_count),
         )
-    check_names(names[:options])
-    return tuple(name for name, _ in names[:options]), names[options][0] if len(names) > options else ""
+    validate_option_names(names[:option_count])
+    return tuple(name for name, _ in names[:option_count]), names[option_count][0] if len(
+        names
+    ) > option_count else ""

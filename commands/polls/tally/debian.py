@@ -18,66 +18,68 @@ from fractions import Fraction
 
 from bot.errors import CommandError, ErrorCode, invalid_argument
 from bot.i18n import Code, LazyText, Plural, Text
-from commands.polls.tally.elections import BallotSet, DrawOrder, Rankings
+from commands.polls.tally.elections import BallotSet, DrawOrder, PreferenceProfile
 from commands.polls.tally.outcomes import (
-    Dropped,
+    DroppedOption,
     PairwiseMatrix,
     PairwiseResult,
-    Round,
-    Schwartz,
+    SchwartzRound,
     Tally,
+    TallyRound,
     Tie,
     TieBreakMethod,
     TieSubject,
 )
-from commands.polls.tally.pairwise import compare, with_defeats
+from commands.polls.tally.pairwise import add_defeats, make_pairwise_matrix
 
 
-def debian(rankings: Rankings, _: DrawOrder) -> Tally:
+def count_debian(rankings: PreferenceProfile, _: DrawOrder) -> Tally:
     """Count ranked ballots by the Debian method. A tie stands unless a casting vote is given.
 
     Raises:
         CommandError: The default option has withdrawn, or the casting vote is not for a tied option.
     """
-    election, count_options = rankings.election, rankings.election.terms
+    election, count_options = rankings.election, rankings.election.count_options
     default = len(election.options) - 1 if count_options.default is None else count_options.default
     if default in election.withdrawn:
         raise CommandError(
             Text(
                 "The default option {option} has withdrawn. Name another with {parameter}.",
-                option=election.shown(default),
+                option=election.format_options(default),
                 parameter=Code("--default"),
             ),
             ErrorCode.MALFORMED,
         )
     quorum = count_options.quorum
     if quorum is None and count_options.voters is not None:
-        quorum = quorum_of(count_options.voters)
-    pairs = compare(rankings)
-    dropped = sorted(_dropped(pairs, default, quorum or 0, election), key=lambda drop: drop.test != "quorum")
+        quorum = calculate_debian_quorum(count_options.voters)
+    pairs = make_pairwise_matrix(rankings)
+    dropped = sorted(
+        _iter_dropped_options(pairs, default, quorum or 0, election), key=lambda drop: drop.test != "quorum"
+    )
     dropped_options = {drop.dropped for drop in dropped}
-    schwartz_set, rounds = _schwartz(
+    schwartz_set, rounds = _reduce_schwartz_set(
         pairs, [option for option in pairs.pairs if option not in dropped_options]
     )
-    rounds, notes = (pairs, *dropped, *rounds), tuple(_notes(election, quorum))
+    rounds, notes = (pairs, *dropped, *rounds), tuple(_iter_notes(election, quorum))
     if len(schwartz_set) == 1:
         return Tally(schwartz_set, rounds, notes=notes)
-    if count_options.casting is None:
-        tie = Tie(0, TieSubject.SEAT, schwartz_set, None, TieBreakMethod.NOBODY)
+    if count_options.casting_vote is None:
+        tie = Tie(0, TieSubject.SEAT, schwartz_set, None, TieBreakMethod.UNBROKEN)
         return Tally(schwartz_set, rounds, tied=schwartz_set, ties=(tie,), notes=notes)
-    if count_options.casting not in schwartz_set:
-        options = election.shown(*schwartz_set)
+    if count_options.casting_vote not in schwartz_set:
+        options = election.format_options(*schwartz_set)
         raise invalid_argument(
             "casting-vote", Text("The casting vote chooses between {options}.", options=options)
         )
-    winner = schwartz_set[schwartz_set.index(count_options.casting)]
-    tie = Tie(0, TieSubject.SEAT, schwartz_set, winner, TieBreakMethod.CASTING)
+    winner = schwartz_set[schwartz_set.index(count_options.casting_vote)]
+    tie = Tie(0, TieSubject.SEAT, schwartz_set, winner, TieBreakMethod.CASTING_VOTE)
     return Tally((winner,), rounds, ties=(tie,), notes=notes)
 
 
-def _notes(election: BallotSet, quorum: int | None) -> Iterator[LazyText]:
-    if election.terms.default is None:
-        last = election.shown(len(election.options) - 1)
+def _iter_notes(election: BallotSet, quorum: int | None) -> Iterator[LazyText]:
+    if election.count_options.default is None:
+        last = election.format_options(len(election.options) - 1)
         yield Text("The last option, {option}, is taken for the default option.", option=last)
     if quorum is None:
         yield Text("No quorum was asked: how many could have voted was not said.")
@@ -89,7 +91,7 @@ def _notes(election: BallotSet, quorum: int | None) -> Iterator[LazyText]:
         )
 
 
-def quorum_of(voters: int) -> int:
+def calculate_debian_quorum(voters: int) -> int:
     """Return the quorum 3Q, rounded up, where Q = √voters / 2 (Debian Constitution, section 4.2).
 
     The calculation uses integers only: votes >= 3√voters / 2 exactly when 4 votes² >= 9 voters.
@@ -97,41 +99,45 @@ def quorum_of(voters: int) -> int:
     return math.isqrt(-(-9 * voters // 4) - 1) + 1 if voters else 0
 
 
-def _dropped(pairs: PairwiseMatrix, default: int, quorum: int, election: BallotSet) -> Iterator[Dropped]:
+def _iter_dropped_options(
+    pairs: PairwiseMatrix, default: int, quorum: int, election: BallotSet
+) -> Iterator[DroppedOption]:
     """Yield the options that miss the quorum or the required majority over the default option."""
-    ratios = dict(election.terms.majorities)
+    ratios = dict(election.count_options.majorities)
     for option, against in pairs.pairs[default].items():
         votes, ratio = pairs.pairs[option][default], ratios.get(option, Fraction(1))
         if votes < quorum:
-            yield Dropped(option, "quorum", votes, against, quorum)
+            yield DroppedOption(option, "quorum", votes, against, quorum)
         elif votes < ratio * against or votes <= against:
-            yield Dropped(option, "majority", votes, against, ratio)
+            yield DroppedOption(option, "majority", votes, against, ratio)
 
 
-def _schwartz(pairs: PairwiseMatrix, kept: list[int]) -> tuple[tuple[int, ...], tuple[Round, ...]]:
+def _reduce_schwartz_set(
+    pairs: PairwiseMatrix, remaining: list[int]
+) -> tuple[tuple[int, ...], tuple[TallyRound, ...]]:
     """Return the final Schwartz set of the remaining options, and the rounds that led to it."""
     defeats = [
         pair
-        for pair in pairs.duels()
-        if pair.votes > pair.against and pair.winner in kept and pair.loser in kept
+        for pair in pairs.list_results()
+        if pair.votes > pair.against and pair.winner in remaining and pair.loser in remaining
     ]
-    rounds: list[Round] = []
+    rounds: list[TallyRound] = []
     while True:
-        beaten = with_defeats({option: set() for option in kept}, defeats)
+        beaten = add_defeats({option: set() for option in remaining}, defeats)
         # A member transitively defeats every option that transitively defeats it (A.5.6).
         members = tuple(
             candidate
-            for candidate in kept
-            if all(other in beaten[candidate] or candidate not in beaten[other] for other in kept)
+            for candidate in remaining
+            if all(other in beaten[candidate] or candidate not in beaten[other] for other in remaining)
         )
         internal_defeats = [pair for pair in defeats if pair.winner in members and pair.loser in members]
-        lowest = min(map(_strength, internal_defeats), default=None)
-        weakest = tuple(pair for pair in internal_defeats if _strength(pair) == lowest)
-        rounds.append(Schwartz(members, weakest))
+        lowest = min(map(_get_defeat_strength, internal_defeats), default=None)
+        weakest = tuple(pair for pair in internal_defeats if _get_defeat_strength(pair) == lowest)
+        rounds.append(SchwartzRound(members, weakest))
         if not weakest:
             return members, tuple(rounds)
         defeats = [pair for pair in defeats if pair not in weakest]
 
 
-def _strength(duel: PairwiseResult) -> tuple[int, int]:
-    return duel.votes, -duel.against
+def _get_defeat_strength(pair: PairwiseResult) -> tuple[int, int]:
+    return pair.votes, -pair.against

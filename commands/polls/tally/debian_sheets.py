@@ -12,20 +12,25 @@ from collections import Counter
 from typing import Final
 
 from bot.i18n import Text
-from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, Ranked, Tiers
-from commands.polls.tally.errors import check_names, check_number, in_line, quoted
+from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, RankedBallot, Tiers
+from commands.polls.tally.validation import (
+    make_line_error,
+    truncate_excerpt,
+    validate_option_count,
+    validate_option_names,
+)
 
 _ROW: Final = re.compile(r"V:\s*(\S+)(\s.*)?")
 _HEADING: Final = re.compile(r"[\s/|]*Option\s+([0-9]{1,3})\s*-*>:\s*(.*?)\s*")
 _RANKS: Final = frozenset("123456789-")
 
 
-def is_sheet(text: str) -> bool:
+def is_tally_sheet(text: str) -> bool:
     """Return whether the text contains a ballot row of a Debian tally sheet."""
     return any(line.lstrip().startswith("V:") for line in text.split("\n"))
 
 
-def read_sheet(text: str) -> BallotSet:
+def parse_tally_sheet(text: str) -> BallotSet:
     """Parse a Debian tally sheet.
 
     Raises:
@@ -37,18 +42,20 @@ def read_sheet(text: str) -> BallotSet:
     for number, line in enumerate(text.split("\n"), 1):
         if heading := _HEADING.fullmatch(line):
             if int(heading[1]) != len(names) + 1:
-                raise in_line(number, Text("option {number} was expected here.", number=len(names) + 1))
+                raise make_line_error(
+                    number, Text("option {number} was expected here.", number=len(names) + 1)
+                )
             names.append((heading[2], number))
         elif line.lstrip().startswith("V:"):
             row = _ROW.fullmatch(line.strip())
             if row is None:
-                raise in_line(number, Text("this row has no ranks."))
+                raise make_line_error(number, Text("this row has no ranks."))
             if not option_count:
                 option_count, first_row_line = len(row[1]), number
-            ballots[Ranked(_ranking(row[1], number, option_count))] += 1
-    check_number(option_count, first_row_line)
+            ballots[RankedBallot(_parse_ranks(row[1], number, option_count))] += 1
+    validate_option_count(option_count, first_row_line)
     if names and len(names) != option_count:
-        raise in_line(
+        raise make_line_error(
             first_row_line,
             Text(
                 "the rows rank {options} options, and the heading names {names}.",
@@ -56,25 +63,29 @@ def read_sheet(text: str) -> BallotSet:
                 names=len(names),
             ),
         )
-    check_names(names)
+    validate_option_names(names)
     labels = tuple(name for name, _ in names)
     return BallotSet(
-        labels or tuple(range(1, option_count + 1)), ballots, terms=CountOptions(default=option_count - 1)
+        labels or tuple(range(1, option_count + 1)),
+        ballots,
+        count_options=CountOptions(default=option_count - 1),
     )
 
 
-def _ranking(ranks: str, line: int, options: int) -> Tiers:
-    if len(ranks) != options:
-        raise in_line(
+def _parse_ranks(ranks: str, line: int, option_count: int) -> Tiers:
+    if len(ranks) != option_count:
+        raise make_line_error(
             line,
             Text(
                 "this row ranks {found} options, and the first one {options}.",
                 found=len(ranks),
-                options=options,
+                options=option_count,
             ),
         )
     if invalid := next((rank for rank in ranks if rank not in _RANKS), ""):
-        raise in_line(line, Text("{rank} is no rank in {ranks}.", rank=invalid, ranks=quoted(ranks)))
+        raise make_line_error(
+            line, Text("{rank} is no rank in {ranks}.", rank=invalid, ranks=truncate_excerpt(ranks))
+        )
     return tuple(
         tuple(option for option, option_rank in enumerate(ranks) if option_rank == rank)
         for rank in sorted(set(ranks) - {"-"})

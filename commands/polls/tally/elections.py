@@ -8,10 +8,10 @@ from fractions import Fraction
 
 from bot.errors import CommandError, ErrorCode
 from bot.frozen import frozen
-from bot.i18n import Code, LazyText, Text, join_and, verbatim
+from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 
 
-class Option(int):
+class OptionIndex(int):
     """The zero-based index of an option. Output replaces values of this type with the option's name."""
 
 
@@ -23,27 +23,27 @@ DrawOrder = tuple[int, ...]
 
 
 @frozen
-class Ranked:
+class RankedBallot:
     """A ballot that ranks options in order of preference."""
 
     tiers: Tiers
 
 
 @frozen
-class Approved:
+class ApprovalBallot:
     """A ballot that approves any number of options."""
 
     options: tuple[int, ...]
 
 
 @frozen
-class Scored:
+class ScoreBallot:
     """A ballot of (option index, score) pairs. An omitted option receives the lowest score."""
 
     scores: tuple[tuple[int, int], ...]
 
 
-class Side(StrEnum):
+class MotionVote(StrEnum):
     """A vote for or against a motion, or an abstention."""
 
     YES = "yes"
@@ -52,19 +52,19 @@ class Side(StrEnum):
 
 
 @frozen
-class Position:
+class MotionBallot:
     """A ballot on a single motion."""
 
-    side: Side
+    vote: MotionVote
     house: str = ""
     """The voter's house (`gnso-council`)."""
-    participant: bool = True
+    is_p_member: bool = True
     """Whether the voter is a participating member rather than an observing one (`iso-dis`)."""
-    reasoned: bool = True
+    has_reasons: bool = True
     """Whether a negative vote was accompanied by technical reasons (`iso-dis`)."""
 
 
-Ballot = Ranked | Approved | Scored | Position
+Ballot = RankedBallot | ApprovalBallot | ScoreBallot | MotionBallot
 
 
 @frozen
@@ -79,7 +79,7 @@ class CountOptions:
     """The number of ballots that must rank an option above the default option (`debian`)."""
     majorities: tuple[tuple[int, Fraction], ...] = ()
     """Pairs of an option index and the ratio by which it must defeat the default option: 3 for 3:1 (`debian`)."""
-    casting: int | None = None
+    casting_vote: int | None = None
     """The index of the option that received the casting vote (`debian`)."""
     scale: tuple[int, int] = (0, 5)
     """The lowest and the highest score (`score`)."""
@@ -101,24 +101,26 @@ class BallotSet:
     seats: int = 1
     withdrawn: frozenset[int] = frozenset()
     title: str = ""
-    terms: CountOptions = CountOptions()
+    count_options: CountOptions = CountOptions()
 
-    def shown(self, *options: int) -> LazyText:
+    def format_options(self, *options: int) -> LazyText:
         """Format the names of the given options as a list for use in a sentence."""
-        return Text("{options}", options=join_and(*(_called(self.options[option]) for option in options)))
+        return Text(
+            "{options}", options=join_and(*(_format_option_name(self.options[option]) for option in options))
+        )
 
     @property
-    def standing(self) -> tuple[int, ...]:
+    def active_options(self) -> tuple[int, ...]:
         """The indexes of the options that have not withdrawn."""
-        return tuple(Option(index) for index in range(len(self.options)) if index not in self.withdrawn)
+        return tuple(OptionIndex(index) for index in range(len(self.options)) if index not in self.withdrawn)
 
 
-def _called(name: str | int) -> LazyText:
-    return verbatim(name) if isinstance(name, str) else Text("option {number}", number=Code(str(name)))
+def _format_option_name(name: str | int) -> LazyText:
+    return verbatim_text(name) if isinstance(name, str) else Text("option {number}", number=Code(str(name)))
 
 
 @frozen
-class Rankings:
+class PreferenceProfile:
     """The valid ranked ballots of an election, with withdrawn options removed."""
 
     election: BallotSet
@@ -127,12 +129,12 @@ class Rankings:
     """The number of ballots for each distinct ranking. No ranking is empty."""
 
     @property
-    def ballots(self) -> int:
+    def ballot_count(self) -> int:
         """The number of valid ballots."""
         return sum(self.weights.values())
 
 
-def rankings(election: BallotSet) -> Rankings:
+def make_preference_profile(election: BallotSet) -> PreferenceProfile:
     """Collect the ranked ballots, removing withdrawn options and any ballots that are then blank.
 
     Raises:
@@ -140,25 +142,25 @@ def rankings(election: BallotSet) -> Rankings:
     """
     weights: dict[Tiers, int] = {}
     for ballot, weight in election.ballots.items():
-        if not isinstance(ballot, Ranked):
+        if not isinstance(ballot, RankedBallot):
             raise CommandError(
                 Text("This rule counts rankings, and the ballots are none."), ErrorCode.MALFORMED
             )
-        if tiers := _without(ballot.tiers, election.withdrawn):
+        if tiers := _remove_options(ballot.tiers, election.withdrawn):
             weights[tiers] = weights.get(tiers, 0) + weight
     if not weights:
-        raise nothing_to_count()
-    return Rankings(election, election.standing, weights)
+        raise make_no_ballots_error()
+    return PreferenceProfile(election, election.active_options, weights)
 
 
-def _without(tiers: Tiers, gone: frozenset[int]) -> Tiers:
-    if not gone:
+def _remove_options(tiers: Tiers, removed: frozenset[int]) -> Tiers:
+    if not removed:
         return tiers
-    kept = (tuple(option for option in tier if option not in gone) for tier in tiers)
+    kept = (tuple(option for option in tier if option not in removed) for tier in tiers)
     return tuple(tier for tier in kept if tier)
 
 
-def nothing_to_count() -> CommandError:
+def make_no_ballots_error() -> CommandError:
     """Build the error for an election in which no ballot chooses an active option."""
     return CommandError(
         Text("There is nothing to count: no ballot chooses an option that stands."), ErrorCode.MALFORMED

@@ -10,51 +10,53 @@ from __future__ import annotations
 from collections.abc import Iterable
 from fractions import Fraction
 
-from commands.polls.tally.elections import DrawOrder, Rankings, Tiers
-from commands.polls.tally.outcomes import Number, RoundAction, Tally, TieSubject
-from commands.polls.tally.ties import TieBreaker, with_ties
-from commands.polls.tally.transfers import Rounds, next_tier
+from commands.polls.tally.elections import DrawOrder, PreferenceProfile, Tiers
+from commands.polls.tally.outcomes import RoundAction, Tally, TieSubject, VoteCount
+from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
+from commands.polls.tally.transfers import TransferCount, list_next_preferences
 
 
-def instant_runoff(rankings: Rankings, drawn: DrawOrder) -> Tally:
+def count_instant_runoff(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
     """Count ranked ballots by instant run-off. If a tie is unbroken, all possible winners are reported as tied."""
-    return with_ties(lambda tie_breaker: _count(rankings, tie_breaker), drawn)
+    return count_with_tie_breaks(lambda tie_breaker: _run_count(profile, tie_breaker), draw_order)
 
 
-def _count(rankings: Rankings, ties: TieBreaker) -> Tally:
-    state = Rounds(1, rankings.ballots, ties, set(rankings.options))
-    votes: dict[int, Number] = dict.fromkeys(rankings.options, 0)
-    piles: dict[int, list[tuple[Tiers, Number]]] = {option: [] for option in rankings.options}
-    ballots: Iterable[tuple[Tiers, Number]] = rankings.weights.items()
+def _run_count(profile: PreferenceProfile, tie_breaker: TieBreaker) -> Tally:
+    state = TransferCount(1, profile.ballot_count, tie_breaker, set(profile.options))
+    votes: dict[int, VoteCount] = dict.fromkeys(profile.options, 0)
+    piles: dict[int, list[tuple[Tiers, VoteCount]]] = {option: [] for option in profile.options}
+    ballots: Iterable[tuple[Tiers, VoteCount]] = profile.weights.items()
     excluded: tuple[int, ...] = ()
     while True:
         for tiers, weight in ballots:
-            tier = next_tier(tiers, state.standing)
+            tier = list_next_preferences(tiers, state.continuing)
             share = weight if len(tier) < 2 else Fraction(weight, len(tier))
             for option in tier:
                 piles[option].append((tiers, share))
                 votes[option] += share
         half = Fraction(sum(votes.values()), 2)
-        reached = [option for option in state.standing if votes[option] > half]
-        if state.close(RoundAction.EXCLUSION if excluded else RoundAction.FIRST, excluded, votes, reached):
-            return state.outcome()
-        excluded = _fewest(state)
-        state.standing.difference_update(excluded)
+        reached = [option for option in state.continuing if votes[option] > half]
+        if state.end_round(
+            RoundAction.EXCLUSION if excluded else RoundAction.FIRST_PREFERENCES, excluded, votes, reached
+        ):
+            return state.make_tally()
+        excluded = _select_for_exclusion(state)
+        state.continuing.difference_update(excluded)
         ballots = [ballot for option in excluded for ballot in piles.pop(option)]
         for option in excluded:
             del votes[option]
 
 
-def _fewest(rounds: Rounds) -> tuple[int, ...]:
+def _select_for_exclusion(state: TransferCount) -> tuple[int, ...]:
     """Select the options to exclude next.
 
     Options that tie for last place are excluded together if their combined votes are fewer than those of
     the next option, because none of them could overtake it.
     """
-    votes = rounds.stages[-1].votes
+    votes = state.rounds[-1].votes
     fewest = min(votes.values())
     tied = tuple(option for option in votes if votes[option] == fewest)
     others = [votes[option] for option in votes if option not in tied]
     if others and fewest * len(tied) < min(others):
         return tied
-    return (rounds.take(tied, TieSubject.EXCLUSION),)
+    return (state.break_tie(tied, TieSubject.EXCLUSION),)

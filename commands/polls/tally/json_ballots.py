@@ -38,142 +38,157 @@ from pydantic import BaseModel, ConfigDict, Field, ValidationError
 from bot.errors import CommandError, invalid_argument
 from bot.i18n import Code, LazyText, Text
 from commands.polls.tally.elections import (
-    Approved,
+    ApprovalBallot,
     Ballot,
     BallotSet,
     CountOptions,
-    Position,
-    Ranked,
-    Scored,
-    Side,
+    MotionBallot,
+    MotionVote,
+    RankedBallot,
+    ScoreBallot,
 )
-from commands.polls.tally.errors import MOST_OPTIONS, MOST_WEIGHT, in_line, quoted
+from commands.polls.tally.validation import (
+    MAX_BALLOT_WEIGHT,
+    MAX_FILE_OPTIONS,
+    make_line_error,
+    truncate_excerpt,
+)
 
-Whole = Annotated[int, Field(ge=1, le=MOST_WEIGHT)]
-Score = Annotated[int, Field(ge=-(10**6), le=10**6)]
+_PositiveInt = Annotated[int, Field(ge=1, le=MAX_BALLOT_WEIGHT)]
+_Score = Annotated[int, Field(ge=-(10**6), le=10**6)]
 
 
-class _Ballot(BaseModel):
+class _BallotSchema(BaseModel):
     model_config = ConfigDict(extra="forbid", strict=True)
 
-    weight: Whole = 1
+    weight: _PositiveInt = 1
     ranking: list[str | list[str]] | None = None
     approvals: list[str] | None = None
-    scores: dict[str, Score] | None = None
+    scores: dict[str, _Score] | None = None
     choice: Literal["yes", "no", "abstain"] | None = None
     house: str = ""
     member: Literal["P", "O"] = "P"
     reasoned: bool = True
 
 
-class _File(BaseModel):
+class _FileSchema(BaseModel):
     model_config = ConfigDict(extra="forbid", strict=True)
 
-    ballots: list[_Ballot]
-    options: Annotated[list[str], Field(min_length=1, max_length=MOST_OPTIONS)] = ["yes"]
+    ballots: list[_BallotSchema]
+    options: Annotated[list[str], Field(min_length=1, max_length=MAX_FILE_OPTIONS)] = ["yes"]
     title: str = ""
-    seats: Whole = 1
+    seats: _PositiveInt = 1
     withdrawn: list[str] = []
     default: str | None = None
-    voters: Annotated[int, Field(ge=0, le=MOST_WEIGHT)] | None = None
-    quorum: Annotated[int, Field(ge=0, le=MOST_WEIGHT)] | None = None
-    majorities: dict[str, Whole] = {}
-    scale: Annotated[list[Score], Field(min_length=2, max_length=2)] = [0, 5]
-    houses: dict[str, Whole] | None = None
+    voters: Annotated[int, Field(ge=0, le=MAX_BALLOT_WEIGHT)] | None = None
+    quorum: Annotated[int, Field(ge=0, le=MAX_BALLOT_WEIGHT)] | None = None
+    majorities: dict[str, _PositiveInt] = {}
+    scale: Annotated[list[_Score], Field(min_length=2, max_length=2)] = [0, 5]
+    houses: dict[str, _PositiveInt] | None = None
     motion: str = "default"
 
 
-def read_export(text: str) -> BallotSet:
+def parse_json_ballots(text: str) -> BallotSet:
     """Parse a JSON ballot file.
 
     Raises:
         CommandError: The file is malformed. The message gives the line number or the path of the value.
     """
     try:
-        file = _File.model_validate(json.loads(text, object_pairs_hook=_unique))
+        file = _FileSchema.model_validate(json.loads(text, object_pairs_hook=_reject_duplicate_keys))
     except json.JSONDecodeError as error:
-        raise in_line(error.lineno, Text("this is no valid JSON ({why}).", why=error.msg)) from None
+        raise make_line_error(error.lineno, Text("this is no valid JSON ({why}).", why=error.msg)) from None
     except ValidationError as error:
         first = error.errors()[0]
-        raise _wrong(".".join(map(str, first["loc"])), Text("{why}.", why=first["msg"])) from None
+        raise _make_path_error(".".join(map(str, first["loc"])), Text("{why}.", why=first["msg"])) from None
     except (ValueError, RecursionError) as error:
-        raise invalid_argument("file", Text("This JSON cannot be read ({why}).", why=str(error)[:80])) from None
-    return _Reader(file).election()
+        raise invalid_argument(
+            "file", Text("This JSON cannot be read ({why}).", why=str(error)[:80])
+        ) from None
+    return _BallotSetBuilder(file).build()
 
 
-def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     values = dict(pairs)
     if len(values) < len(pairs):
         raise ValueError(f"a name stands twice in one object: {', '.join(values)}")
     return values
 
 
-def _wrong(place: str, fault: LazyText) -> CommandError:
+def _make_path_error(path: str, message: LazyText) -> CommandError:
     """Build an error that points to a JSON path such as `ballots.0.weight`."""
-    return invalid_argument("file", Text("In {place}: {fault}", place=Code(place), fault=fault))
+    return invalid_argument("file", Text("In {place}: {fault}", place=Code(path), fault=message))
 
 
-class _Reader:
+class _BallotSetBuilder:
     """A converter from a validated file to a ballot set, which resolves option names to indexes."""
 
-    def __init__(self, file: _File) -> None:
+    def __init__(self, file: _FileSchema) -> None:
         self._file = file
-        self._places = {name: index for index, name in enumerate(file.options)}
-        if len(self._places) < len(file.options) or not all(map(str.strip, file.options)):
-            raise _wrong("options", Text("each option needs a name of its own."))
+        self._indexes = {name: index for index, name in enumerate(file.options)}
+        if len(self._indexes) < len(file.options) or not all(map(str.strip, file.options)):
+            raise _make_path_error("options", Text("each option needs a name of its own."))
 
-    def election(self) -> BallotSet:
+    def build(self) -> BallotSet:
         """Convert the file to a ballot set."""
         file = self._file
         lowest, highest = file.scale
         if lowest >= highest:
-            raise _wrong("scale", Text("a scale is a lowest and a highest score."))
+            raise _make_path_error("scale", Text("a scale is a lowest and a highest score."))
         ballots = Counter[Ballot]()
         for number, ballot in enumerate(file.ballots):
-            ballots[self._ballot(ballot, f"ballots.{number}")] += ballot.weight
+            ballots[self._convert_ballot(ballot, f"ballots.{number}")] += ballot.weight
         count_options = CountOptions(
-            default=None if file.default is None else self._options([file.default], "default")[0],
+            default=None if file.default is None else self._resolve_options([file.default], "default")[0],
             voters=file.voters,
             quorum=file.quorum,
             majorities=tuple(
-                (self._options([name], "majorities")[0], Fraction(ratio))
+                (self._resolve_options([name], "majorities")[0], Fraction(ratio))
                 for name, ratio in file.majorities.items()
             ),
             scale=(lowest, highest),
             houses=file.houses,
             motion=file.motion,
         )
-        withdrawn = frozenset(self._options(file.withdrawn, "withdrawn"))
+        withdrawn = frozenset(self._resolve_options(file.withdrawn, "withdrawn"))
         return BallotSet(tuple(file.options), ballots, file.seats, withdrawn, file.title, count_options)
 
-    def _ballot(self, ballot: _Ballot, place: str) -> Ballot:
+    def _convert_ballot(self, ballot: _BallotSchema, path: str) -> Ballot:
         fields = ballot.model_fields_set - {"weight"}
         if ballot.ranking is not None and fields == {"ranking"}:
             tiers = [[tier] if isinstance(tier, str) else tier for tier in ballot.ranking]
-            self._options((name for tier in tiers for name in tier), place)
-            return Ranked(tuple(tuple(sorted(self._options(tier, place))) for tier in tiers if tier))
+            self._resolve_options((name for tier in tiers for name in tier), path)
+            return RankedBallot(
+                tuple(tuple(sorted(self._resolve_options(tier, path))) for tier in tiers if tier)
+            )
         if ballot.approvals is not None and fields == {"approvals"}:
-            return Approved(self._options(ballot.approvals, place))
+            return ApprovalBallot(self._resolve_options(ballot.approvals, path))
         if ballot.scores is not None and fields == {"scores"}:
             lowest, highest = self._file.scale
             if not all(lowest <= score <= highest for score in ballot.scores.values()):
-                raise _wrong(place, Text("a score is from {least} to {most}.", least=lowest, most=highest))
-            options = self._options(ballot.scores, place)
-            return Scored(tuple(sorted(zip(options, ballot.scores.values(), strict=True))))
+                raise _make_path_error(
+                    path, Text("a score is from {least} to {most}.", least=lowest, most=highest)
+                )
+            options = self._resolve_options(ballot.scores, path)
+            return ScoreBallot(tuple(sorted(zip(options, ballot.scores.values(), strict=True))))
         if ballot.choice is not None and fields <= {"choice", "house", "member", "reasoned"}:
-            return Position(Side(ballot.choice), ballot.house, ballot.member == "P", ballot.reasoned)
-        raise _wrong(
-            place,
+            return MotionBallot(
+                MotionVote(ballot.choice), ballot.house, ballot.member == "P", ballot.reasoned
+            )
+        raise _make_path_error(
+            path,
             Text("a ballot holds one ranking, or approvals, or scores, or a choice with what belongs to it."),
         )
 
-    def _options(self, names: Iterable[str], place: str) -> tuple[int, ...]:
+    def _resolve_options(self, names: Iterable[str], path: str) -> tuple[int, ...]:
         """Return the indexes of the named options. A name may not be repeated."""
         indexes: list[int] = []
         for name in names:
-            if name not in self._places:
-                raise _wrong(place, Text("{name} is not one of the options.", name=quoted(name)))
-            if self._places[name] in indexes:
-                raise _wrong(place, Text("{name} stands twice.", name=quoted(name)))
-            indexes.append(self._places[name])
+            if name not in self._indexes:
+                raise _make_path_error(
+                    path, Text("{name} is not one of the options.", name=truncate_excerpt(name))
+                )
+            if self._indexes[name] in indexes:
+                raise _make_path_error(path, Text("{name} stands twice.", name=truncate_excerpt(name)))
+            indexes.append(self._indexes[name])
         return tuple(indexes)

@@ -18,54 +18,54 @@ from typing import Any, Final
 from bot.i18n import Plural, Text
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.polls.tally.elections import BallotSet, Option
-from commands.polls.tally.outcomes import Number, Tally
+from commands.polls.tally.elections import BallotSet, OptionIndex
+from commands.polls.tally.outcomes import Tally, VoteCount
 
-_PLACES: Final = 9
+_DECIMAL_PLACES: Final = 9
 
 
-def as_data(election: BallotSet, rule: str, outcome: Tally) -> dict[str, Any]:
+def serialize_tally(election: BallotSet, rule: str, tally: Tally) -> dict[str, Any]:
     """Convert a tally to a JSON-serialisable dictionary."""
     data = {
         "rule": rule,
         "title": election.title,
-        "winners": tuple(option for option in outcome.winners if option not in outcome.tied),
-        "tied": outcome.tied,
-        "carried": outcome.carried,
+        "winners": tuple(option for option in tally.winners if option not in tally.tied),
+        "tied": tally.tied,
+        "carried": tally.carried,
         "seats": election.seats,
         "ballots": sum(election.ballots.values()),
-        "rounds": outcome.rounds,
-        "ties": outcome.ties,
-        "ranking": outcome.ranking,
-        "notes": outcome.notes,
+        "rounds": tally.rounds,
+        "ties": tally.ties,
+        "ranking": tally.ranking,
+        "notes": tally.notes,
     }
-    return {name: _written(value, election.options) for name, value in data.items()}
+    return {name: _serialize(value, election.options) for name, value in data.items()}
 
 
-def number(value: Number) -> int | str:
+def serialize_votes(value: VoteCount) -> int | str:
     """Return a vote count as an integer, an exact decimal string of up to nine places, or a fraction string."""
-    scaled = value * 10**_PLACES
+    scaled = value * 10**_DECIMAL_PLACES
     if value.denominator == 1:
         return value.numerator
     if scaled.denominator != 1:
         return str(value)
-    integer_part, decimals = divmod(abs(scaled.numerator), 10**_PLACES)
-    return f"{'-' if value < 0 else ''}{integer_part}.{decimals:0{_PLACES}}".rstrip("0")
+    integer_part, decimals = divmod(abs(scaled.numerator), 10**_DECIMAL_PLACES)
+    return f"{'-' if value < 0 else ''}{integer_part}.{decimals:0{_DECIMAL_PLACES}}".rstrip("0")
 
 
-def _written(value: Any, names: Sequence[str | int]) -> Any:
+def _serialize(value: Any, names: Sequence[str | int]) -> Any:
     match value:
-        case Option():
+        case OptionIndex():
             return names[value]
         case Fraction():
-            return number(value)
+            return serialize_votes(value)
         case Text() | Plural():
             return format_text(value, UserLocale(), PlainMarkup())
         case tuple():
-            return [_written(item, names) for item in value]
+            return [_serialize(item, names) for item in value]
         case Mapping():
-            return {str(_written(key, names)): _written(item, names) for key, item in value.items()}
+            return {str(_serialize(key, names)): _serialize(item, names) for key, item in value.items()}
         case _ if is_dataclass(value):
-            return {field.name: _written(getattr(value, field.name), names) for field in fields(value)}
+            return {field.name: _serialize(getattr(value, field.name), names) for field in fields(value)}
         case _:
             return value

@@ -16,37 +16,37 @@ from collections.abc import Iterable, Mapping
 from fractions import Fraction
 from typing import Final
 
-from commands.polls.tally.elections import DrawOrder, Rankings, Tiers
-from commands.polls.tally.outcomes import RoundAction, Tally, Votes
-from commands.polls.tally.ties import TieBreaker, with_ties
-from commands.polls.tally.transfers import Rounds, all_elected
+from commands.polls.tally.elections import DrawOrder, PreferenceProfile, Tiers
+from commands.polls.tally.outcomes import RoundAction, Tally, VotesByOption
+from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
+from commands.polls.tally.transfers import TransferCount, make_uncontested_tally
 
-_ONE: Final = 10**9
-_NEARLY_NOTHING: Final = 10**3
-_NOTHING: Final = Fraction(0)
+_ONE_VOTE: Final = 10**9
+_NEGLIGIBLE_SURPLUS: Final = 10**3
+_ZERO: Final = Fraction(0)
 
 
-def meek_stv(rankings: Rankings, drawn: DrawOrder) -> Tally:
+def count_meek_stv(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
     """Count ranked ballots by Meek's method of the single transferable vote."""
-    if len(rankings.options) <= rankings.election.seats:
-        return all_elected(rankings)
-    return with_ties(lambda tie_breaker: _count(rankings, tie_breaker), drawn)
+    if len(profile.options) <= profile.election.seats:
+        return make_uncontested_tally(profile)
+    return count_with_tie_breaks(lambda tie_breaker: _run_count(profile, tie_breaker), draw_order)
 
 
-def _count(rankings: Rankings, ties: TieBreaker) -> Tally:
-    state = Rounds(rankings.election.seats, rankings.ballots, ties, set(rankings.options))
+def _run_count(profile: PreferenceProfile, tie_breaker: TieBreaker) -> Tally:
+    state = TransferCount(profile.election.seats, profile.ballot_count, tie_breaker, set(profile.options))
     keep: dict[int, int] = {}
-    action, transferred = RoundAction.FIRST, tuple[int, ...]()
+    action, transferred = RoundAction.FIRST_PREFERENCES, tuple[int, ...]()
     while True:
-        paths = _paths(rankings.weights, state.standing, keep)
+        paths = _truncate_rankings(profile.weights, state.continuing, keep)
         previous_surplus: float = math.inf
         while True:
-            votes = _votes(paths, (*state.standing, *state.elected), keep)
+            votes = _distribute_votes(paths, (*state.continuing, *state.elected), keep)
             quota = sum(votes.values()) // (state.seats + 1) + 1
-            reached = [option for option in state.standing if votes[option] >= quota]
+            reached = [option for option in state.continuing if votes[option] >= quota]
             surplus = max(0, sum(votes[option] - quota for option in (*state.elected, *reached)))
-            has_converged = surplus < _NEARLY_NOTHING or surplus >= previous_surplus
-            if len(reached) > state.free:
+            has_converged = surplus < _NEGLIGIBLE_SURPLUS or surplus >= previous_surplus
+            if len(reached) > state.vacant_seats:
                 # Rounding can bring more options to the quota than there are seats. They tie, and one is
                 # excluded.
                 reached, has_converged = [], True
@@ -54,31 +54,35 @@ def _count(rankings: Rankings, ties: TieBreaker) -> Tally:
                 break
             previous_surplus = surplus
             keep = {
-                option: _up(_up(factor * quota, _ONE) * _ONE, votes[option])
+                option: _divide_rounding_up(
+                    _divide_rounding_up(factor * quota, _ONE_VOTE) * _ONE_VOTE, votes[option]
+                )
                 for option, factor in keep.items()
             }
-        keep_factors = _exact({option: keep[option] for option in sorted(keep)})
-        elected = state.close(
-            action, transferred, _exact(votes), reached, Fraction(quota, _ONE), keep_factors
+        keep_factors = _to_fractions({option: keep[option] for option in sorted(keep)})
+        elected = state.end_round(
+            action, transferred, _to_fractions(votes), reached, Fraction(quota, _ONE_VOTE), keep_factors
         )
-        if not state.free:
-            return state.outcome()
-        keep.update(dict.fromkeys(elected, _ONE))
+        if not state.vacant_seats:
+            return state.make_tally()
+        keep.update(dict.fromkeys(elected, _ONE_VOTE))
         if reached:
-            action, transferred = RoundAction.MEEK, ()
+            action, transferred = RoundAction.KEEP_FACTORS, ()
         else:
-            action, transferred = RoundAction.EXCLUSION, state.exclude(Fraction(surplus, _ONE))
+            action, transferred = RoundAction.EXCLUSION, state.exclude_lowest(Fraction(surplus, _ONE_VOTE))
 
 
-def _up(value: int, divisor: int) -> int:
+def _divide_rounding_up(value: int, divisor: int) -> int:
     return -(-value // divisor)
 
 
-def _exact(billionths: Mapping[int, int]) -> Votes:
-    return {option: Fraction(number, _ONE) for option, number in billionths.items()}
+def _to_fractions(billionths: Mapping[int, int]) -> VotesByOption:
+    return {option: Fraction(number, _ONE_VOTE) for option, number in billionths.items()}
 
 
-def _paths(weights: Mapping[Tiers, int], standing: set[int], keep: Mapping[int, int]) -> Mapping[Tiers, int]:
+def _truncate_rankings(
+    weights: Mapping[Tiers, int], continuing: set[int], keep: Mapping[int, int]
+) -> Mapping[Tiers, int]:
     """Truncate each ranking after its first tier with a continuing option, beyond which nothing transfers.
 
     Many rankings become identical, so few remain however many ballots there are.
@@ -87,37 +91,39 @@ def _paths(weights: Mapping[Tiers, int], standing: set[int], keep: Mapping[int, 
     for tiers, number in weights.items():
         path = []
         for tier in tiers:
-            if remaining := tuple(option for option in tier if option in standing or option in keep):
+            if remaining := tuple(option for option in tier if option in continuing or option in keep):
                 path.append(remaining)
-            if not standing.isdisjoint(remaining):
+            if not continuing.isdisjoint(remaining):
                 break
         paths[tuple(path)] = paths.get(tuple(path), 0) + number
     return paths
 
 
-def _votes(paths: Mapping[Tiers, int], options: Iterable[int], keep: Mapping[int, int]) -> dict[int, int]:
+def _distribute_votes(
+    paths: Mapping[Tiers, int], options: Iterable[int], keep: Mapping[int, int]
+) -> dict[int, int]:
     """Return each option's votes under the given keep factors. Continuing options keep all that they receive."""
     votes = dict.fromkeys(options, 0)
     for path, number in paths.items():
-        weight = _ONE
+        weight = _ONE_VOTE
         for tier in path:
             if len(tier) == 1:
-                parts = {tier[0]: _up(weight * keep.get(tier[0], _ONE), _ONE)}
+                parts = {tier[0]: _divide_rounding_up(weight * keep.get(tier[0], _ONE_VOTE), _ONE_VOTE)}
             else:
-                parts = shared(weight, tier, keep)
+                parts = split_equal_ranks(weight, tier, keep)
             for option, part in parts.items():
                 votes[option] += part * number
                 weight -= part
     return votes
 
 
-def shared(weight: int, tier: tuple[int, ...], keep: Mapping[int, int]) -> dict[int, int]:
+def split_equal_ranks(weight: int, tier: tuple[int, ...], keep: Mapping[int, int]) -> dict[int, int]:
     """Split a ballot's weight between equally ranked options under Meek's method.
 
     Each option receives the mean of what it would keep in every possible order, rounded down. The weight
     and the keep factors are in billionths.
     """
-    factors = {option: Fraction(keep.get(option, _ONE), _ONE) for option in tier}
+    factors = {option: Fraction(keep.get(option, _ONE_VOTE), _ONE_VOTE) for option in tier}
     parts: dict[Fraction, int] = {}
     for factor in factors.values():
         if factor in parts:
@@ -129,7 +135,7 @@ def shared(weight: int, tier: tuple[int, ...], keep: Mapping[int, int]) -> dict[
         others.remove(factor)
         product = [Fraction(1)]
         for other in others:
-            product = [a - other * b for a, b in zip([*product, _NOTHING], [_NOTHING, *product], strict=True)]
+            product = [a - other * b for a, b in zip([*product, _ZERO], [_ZERO, *product], strict=True)]
         mean_remainder = sum(number / (power + 1) for power, number in enumerate(product))
         parts[factor] = math.floor(weight * factor * mean_remainder)
     return {option: parts[factor] for option, factor in factors.items()}

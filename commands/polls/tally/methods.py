@@ -11,32 +11,34 @@ from bot.errors import CommandError, ErrorCode, invalid_argument
 from bot.frozen import frozen
 from bot.i18n import Code, LazyText, Plural, Text, join_and
 from bot.models.random_draw import draw_order
-from commands.polls.tally.debian import debian
-from commands.polls.tally.elections import BallotSet, DrawOrder, Rankings, rankings
-from commands.polls.tally.instant_runoff import instant_runoff
-from commands.polls.tally.meek_stv import meek_stv
-from commands.polls.tally.motions import gnso_council, iso_dis
+from commands.polls.tally.debian import count_debian
+from commands.polls.tally.elections import BallotSet, DrawOrder, PreferenceProfile, make_preference_profile
+from commands.polls.tally.instant_runoff import count_instant_runoff
+from commands.polls.tally.meek_stv import count_meek_stv
+from commands.polls.tally.motions import count_gnso_motion, count_iso_enquiry
 from commands.polls.tally.outcomes import Tally
-from commands.polls.tally.pairwise import ranked_pairs, schulze
-from commands.polls.tally.scottish_stv import scottish_stv
-from commands.polls.tally.totals import approval, score
+from commands.polls.tally.pairwise import count_ranked_pairs, count_schulze
+from commands.polls.tally.scottish_stv import count_scottish_stv
+from commands.polls.tally.totals import count_approval_ballots, count_score_ballots
 
-Count = Callable[[BallotSet, DrawOrder], Tally]
+CountFunction = Callable[[BallotSet, DrawOrder], Tally]
 
 
 @frozen
-class Rule:
+class CountingRule:
     """A counting function with a one-sentence description for users."""
 
-    about: LazyText
-    count: Count
+    description: LazyText
+    count: CountFunction
 
 
-def _ranked(rule: Callable[[Rankings, DrawOrder], Tally], *, several: bool = False) -> Count:
+def _wrap_ranked_rule(
+    rule: Callable[[PreferenceProfile, DrawOrder], Tally], *, multi_seat: bool = False
+) -> CountFunction:
     """Adapt a ranked method to a ballot set, checking the number of seats and noting any blank ballots."""
 
     def count(election: BallotSet, draw_order: DrawOrder) -> Tally:
-        if election.seats > 1 and not several:
+        if election.seats > 1 and not multi_seat:
             raise CommandError(
                 Text(
                     "This rule fills one seat, and {seats} are to be filled. Count by {scottish} or {meek},"
@@ -48,8 +50,8 @@ def _ranked(rule: Callable[[Rankings, DrawOrder], Tally], *, several: bool = Fal
                 ),
                 ErrorCode.MALFORMED,
             )
-        profile = rankings(election)
-        tally, blank = rule(profile, draw_order), sum(election.ballots.values()) - profile.ballots
+        profile = make_preference_profile(election)
+        tally, blank = rule(profile, draw_order), sum(election.ballots.values()) - profile.ballot_count
         if not blank:
             return tally
         note = Plural(
@@ -62,59 +64,68 @@ def _ranked(rule: Callable[[Rankings, DrawOrder], Tally], *, several: bool = Fal
     return count
 
 
-RULES: Final[Mapping[str, Rule]] = {
-    "irv": Rule(
+COUNTING_RULES: Final[Mapping[str, CountingRule]] = {
+    "irv": CountingRule(
         Text("Instant run-off: the option with the fewest votes goes, until one has more than half."),
-        _ranked(instant_runoff),
+        _wrap_ranked_rule(count_instant_runoff),
     ),
-    "schulze": Rule(
-        Text("Schulze: the option that has the stronger path of defeats to every other."), _ranked(schulze)
+    "schulze": CountingRule(
+        Text("Schulze: the option that has the stronger path of defeats to every other."),
+        _wrap_ranked_rule(count_schulze),
     ),
-    "debian": Rule(
+    "debian": CountingRule(
         Text("Debian constitution A.5: quorum and majority against a default option, then Schwartz set."),
-        _ranked(debian),
+        _wrap_ranked_rule(count_debian),
     ),
-    "ranked-pairs": Rule(
-        Text("Ranked pairs: defeats are locked in, the strongest first."), _ranked(ranked_pairs)
+    "ranked-pairs": CountingRule(
+        Text("Ranked pairs: defeats are locked in, the strongest first."),
+        _wrap_ranked_rule(count_ranked_pairs),
     ),
-    "scottish-stv": Rule(
+    "scottish-stv": CountingRule(
         Text("Single transferable vote for several seats, as in Scottish local elections."),
-        _ranked(scottish_stv, several=True),
+        _wrap_ranked_rule(count_scottish_stv, multi_seat=True),
     ),
-    "meek-stv": Rule(
+    "meek-stv": CountingRule(
         Text("Single transferable vote for several seats by Meek's method, the reference rule."),
-        _ranked(meek_stv, several=True),
+        _wrap_ranked_rule(count_meek_stv, multi_seat=True),
     ),
-    "approval": Rule(Text("Approval: the options that most ballots approve."), approval),
-    "score": Rule(Text("Score: the options with the most points."), score),
-    "gnso-council": Rule(Text("GNSO Council: thresholds of all the seats of each house."), gnso_council),
-    "iso-dis": Rule(
-        Text("ISO enquiry vote: two thirds of the P-members voting, a quarter negative at most."), iso_dis
+    "approval": CountingRule(
+        Text("Approval: the options that most ballots approve."), count_approval_ballots
+    ),
+    "score": CountingRule(Text("Score: the options with the most points."), count_score_ballots),
+    "gnso-council": CountingRule(
+        Text("GNSO Council: thresholds of all the seats of each house."), count_gnso_motion
+    ),
+    "iso-dis": CountingRule(
+        Text("ISO enquiry vote: two thirds of the P-members voting, a quarter negative at most."),
+        count_iso_enquiry,
     ),
 }
 """The counting rules by name, in display order."""
 
 
-def rule_named(name: str) -> Rule:
+def get_counting_rule(name: str) -> CountingRule:
     """Return the counting rule called `name`.
 
     Raises:
         CommandError: There is no such rule. The message suggests similar names.
     """
-    if rule := RULES.get(name):
+    if rule := COUNTING_RULES.get(name):
         return rule
-    if similar := get_close_matches(name.casefold(), RULES, n=3):
+    if similar := get_close_matches(name.casefold(), COUNTING_RULES, n=3):
         message = Text(
             "There is no rule {name}. Nearest: {near}.", name=name[:80], near=join_and(*map(Code, similar))
         )
     else:
         message = Text(
-            "There is no rule {name}. Rules: {rules}.", name=name[:80], rules=join_and(*map(Code, RULES))
+            "There is no rule {name}. Rules: {rules}.",
+            name=name[:80],
+            rules=join_and(*map(Code, COUNTING_RULES)),
         )
     raise invalid_argument("rule", message)
 
 
-def count(election: BallotSet, name: str, sources: Sequence[str] = ()) -> Tally:
+def count_by_rule(election: BallotSet, rule_name: str, sources: Sequence[str] = ()) -> Tally:
     """Count an election by the named rule.
 
     `sources` are the random sources of a tie-breaking draw (RFC 3797), in their published order.
@@ -123,8 +134,8 @@ def count(election: BallotSet, name: str, sources: Sequence[str] = ()) -> Tally:
         CommandError: The rule is unknown or cannot count these ballots, all options have withdrawn, or a
             source is invalid.
     """
-    rule = rule_named(name)
-    if not election.standing:
+    rule = get_counting_rule(rule_name)
+    if not election.active_options:
         raise invalid_argument("file", Text("All options have withdrawn: there is nothing to count."))
     order = tuple(number - 1 for number in draw_order(sources, len(election.options))) if sources else ()
     return rule.count(election, order)

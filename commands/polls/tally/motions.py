@@ -7,25 +7,38 @@ from typing import Final
 
 from bot.errors import CommandError, ErrorCode, invalid_argument
 from bot.i18n import Code, Text, join_and
-from commands.polls.rules.houses import Ways, lacking, read_ways
+from commands.polls.rules.houses import HouseThresholds, list_failing_houses, parse_house_thresholds
 from commands.polls.rules.thresholds import Threshold
-from commands.polls.tally.elections import BallotSet, DrawOrder, Position, Side, nothing_to_count
-from commands.polls.tally.outcomes import HouseLine, Houses, Share, Standards, Tally, WayLine
+from commands.polls.tally.elections import (
+    BallotSet,
+    DrawOrder,
+    MotionBallot,
+    MotionVote,
+    make_no_ballots_error,
+)
+from commands.polls.tally.outcomes import (
+    EnquiryRound,
+    HousesRound,
+    HouseThresholdCheck,
+    HouseTotals,
+    ShareCheck,
+    Tally,
+)
 
-COUNCIL: Final[Mapping[str, int]] = {"CPH": 7, "NCPH": 13}
+GNSO_HOUSE_SEATS: Final[Mapping[str, int]] = {"CPH": 7, "NCPH": 13}
 """The voting seats of the GNSO Council's Contracted Parties House and Non-Contracted Parties House."""
 
-MOTIONS: Final[Mapping[str, Ways]] = {
-    "default": read_ways(">1/2 each"),
-    "issue-report": read_ways(">1/4 each | >1/2 one"),
-    "initiate-pdp": read_ways(">1/3 each | >2/3 one"),
-    "supermajority": read_ways(">=2/3 each | >=3/4 and >1/2"),
-    "chair": read_ways(">=3/5 each"),
+GNSO_MOTION_THRESHOLDS: Final[Mapping[str, HouseThresholds]] = {
+    "default": parse_house_thresholds(">1/2 each"),
+    "issue-report": parse_house_thresholds(">1/4 each | >1/2 one"),
+    "initiate-pdp": parse_house_thresholds(">1/3 each | >2/3 one"),
+    "supermajority": parse_house_thresholds(">=2/3 each | >=3/4 and >1/2"),
+    "chair": parse_house_thresholds(">=3/5 each"),
 }
 """The Council's thresholds by type of motion (ICANN Bylaws, section 11.3(i)). PDP is policy development process."""
 
 
-def gnso_council(election: BallotSet, _: DrawOrder) -> Tally:
+def count_gnso_motion(election: BallotSet, _: DrawOrder) -> Tally:
     """Count a GNSO Council vote against the thresholds for its type of motion.
 
     Thresholds are shares of all the seats in a house, so abstentions and absences count as not in favour
@@ -35,31 +48,35 @@ def gnso_council(election: BallotSet, _: DrawOrder) -> Tally:
         CommandError: The ballots are not votes on a motion, the motion type or a house is unknown, or a
             house has more votes than seats.
     """
-    motion = election.terms.motion
-    if motion not in MOTIONS:
-        motions = join_and(*map(Code, MOTIONS))
+    motion = election.count_options.motion
+    if motion not in GNSO_MOTION_THRESHOLDS:
+        motions = join_and(*map(Code, GNSO_MOTION_THRESHOLDS))
         raise invalid_argument(
             "motion",
             Text("{motion} is no kind of motion. Possible: {motions}.", motion=motion, motions=motions),
         )
-    houses = _houses(election)
+    houses = _count_houses(election)
     checks = tuple(
-        WayLine(
-            _formula(threshold.one),
-            _formula(threshold.others) if threshold.others else "",
-            tuple(threshold.one.needed(house.seats) for house in houses),
-            tuple(threshold.others.needed(house.seats) for house in houses) if threshold.others else (),
-            met=not lacking((threshold,), houses),
+        HouseThresholdCheck(
+            _format_threshold(threshold.one_house),
+            _format_threshold(threshold.other_houses) if threshold.other_houses else "",
+            tuple(threshold.one_house.count_required_votes(house.voters) for house in houses),
+            tuple(threshold.other_houses.count_required_votes(house.voters) for house in houses)
+            if threshold.other_houses
+            else (),
+            met=not list_failing_houses((threshold,), houses),
         )
-        for threshold in MOTIONS[motion]
+        for threshold in GNSO_MOTION_THRESHOLDS[motion]
     )
-    return _decided(election, any(check.met for check in checks), Houses(motion, houses, checks))
+    return _make_motion_tally(
+        election, any(check.met for check in checks), HousesRound(motion, houses, checks)
+    )
 
 
-def _houses(election: BallotSet) -> tuple[HouseLine, ...]:
-    seats = election.terms.houses or COUNCIL
-    votes = {house: dict.fromkeys(Side, 0) for house in seats}
-    for ballot, weight in _positions(election).items():
+def _count_houses(election: BallotSet) -> tuple[HouseTotals, ...]:
+    seats = election.count_options.houses or GNSO_HOUSE_SEATS
+    votes = {house: dict.fromkeys(MotionVote, 0) for house in seats}
+    for ballot, weight in _get_motion_ballots(election).items():
         if ballot.house not in seats:
             raise invalid_argument(
                 "file",
@@ -69,7 +86,7 @@ def _houses(election: BallotSet) -> tuple[HouseLine, ...]:
                     houses=join_and(*seats),
                 ),
             )
-        votes[ballot.house][ballot.side] += weight
+        votes[ballot.house][ballot.vote] += weight
     totals = []
     for house, size in seats.items():
         yes, no, abstain = votes[house].values()
@@ -77,15 +94,15 @@ def _houses(election: BallotSet) -> tuple[HouseLine, ...]:
         if cast > size:
             text = Text("{house} has {seats} seats and {votes} votes.", house=house, seats=size, votes=cast)
             raise invalid_argument("file", text)
-        totals.append(HouseLine(house, size, yes, no, abstain, size - cast))
+        totals.append(HouseTotals(house, size, yes, no, abstain, size - cast))
     return tuple(totals)
 
 
-def _formula(threshold: Threshold) -> str:
+def _format_threshold(threshold: Threshold) -> str:
     return f"{'>' if threshold.strict else '>='}{threshold.fraction}"
 
 
-def iso_dis(election: BallotSet, _: DrawOrder) -> Tally:
+def count_iso_enquiry(election: BallotSet, _: DrawOrder) -> Tally:
     """Count an enquiry vote on a draft International Standard (ISO/IEC Directives, Part 1).
 
     The draft is approved if at least two thirds of the participating members (P-members) who vote are in
@@ -95,28 +112,33 @@ def iso_dis(election: BallotSet, _: DrawOrder) -> Tally:
     Raises:
         CommandError: There are no ballots, or they are not votes on a motion.
     """
-    p_member_votes, all_votes, unreasoned = dict.fromkeys(Side, 0), dict.fromkeys(Side, 0), 0
-    for ballot, weight in _positions(election).items():
-        if ballot.side is Side.NO and not ballot.reasoned:
+    p_member_votes, all_votes, unreasoned = dict.fromkeys(MotionVote, 0), dict.fromkeys(MotionVote, 0), 0
+    for ballot, weight in _get_motion_ballots(election).items():
+        if ballot.vote is MotionVote.NO and not ballot.has_reasons:
             unreasoned += weight
             continue
-        all_votes[ballot.side] += weight
-        if ballot.participant:
-            p_member_votes[ballot.side] += weight
-    in_favor, voting = p_member_votes[Side.YES], p_member_votes[Side.YES] + p_member_votes[Side.NO]
-    against, cast = all_votes[Side.NO], all_votes[Side.YES] + all_votes[Side.NO]
-    approval_test = Share(in_favor, voting, "2/3", voting > 0 and 3 * in_favor >= 2 * voting)
-    negative_test = Share(against, cast, "1/4", 4 * against <= cast)
-    enquiry = Standards(approval_test, negative_test, all_votes[Side.ABSTAIN], unreasoned)
-    return _decided(election, approval_test.met and negative_test.met, enquiry)
+        all_votes[ballot.vote] += weight
+        if ballot.is_p_member:
+            p_member_votes[ballot.vote] += weight
+    in_favor, voting = (
+        p_member_votes[MotionVote.YES],
+        p_member_votes[MotionVote.YES] + p_member_votes[MotionVote.NO],
+    )
+    against, cast = all_votes[MotionVote.NO], all_votes[MotionVote.YES] + all_votes[MotionVote.NO]
+    approval_test = ShareCheck(in_favor, voting, "2/3", voting > 0 and 3 * in_favor >= 2 * voting)
+    negative_test = ShareCheck(against, cast, "1/4", 4 * against <= cast)
+    enquiry = EnquiryRound(approval_test, negative_test, all_votes[MotionVote.ABSTAIN], unreasoned)
+    return _make_motion_tally(election, approval_test.met and negative_test.met, enquiry)
 
 
-def _decided(election: BallotSet, carried: bool, tests: Houses | Standards) -> Tally:
-    return Tally(election.standing if carried else (), (tests,), carried=carried)
+def _make_motion_tally(election: BallotSet, carried: bool, details: HousesRound | EnquiryRound) -> Tally:
+    return Tally(election.active_options if carried else (), (details,), carried=carried)
 
 
-def _positions(election: BallotSet) -> Mapping[Position, int]:
-    ballots = {ballot: number for ballot, number in election.ballots.items() if isinstance(ballot, Position)}
+def _get_motion_ballots(election: BallotSet) -> Mapping[MotionBallot, int]:
+    ballots = {
+        ballot: number for ballot, number in election.ballots.items() if isinstance(ballot, MotionBallot)
+    }
     if len(ballots) < len(election.ballots):
         raise CommandError(
             Text(
@@ -126,5 +148,5 @@ def _positions(election: BallotSet) -> Mapping[Position, int]:
             ErrorCode.MALFORMED,
         )
     if not ballots:
-        raise nothing_to_count()
+        raise make_no_ballots_error()
     return ballots

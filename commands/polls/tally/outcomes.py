@@ -15,21 +15,21 @@ from typing import Literal
 from bot.frozen import frozen
 from bot.i18n import LazyText
 
-Number = int | Fraction
+VoteCount = int | Fraction
 """A number of votes, which is fractional under some rules."""
-Votes = Mapping[int, Number]
+VotesByOption = Mapping[int, VoteCount]
 """The votes for each option index, in ballot order."""
 
 
 class RoundAction(StrEnum):
     """The action taken in a round of a transferable vote count."""
 
-    FIRST = "first preferences"
+    FIRST_PREFERENCES = "first preferences"
     SURPLUS = "surplus"
     EXCLUSION = "exclusion"
-    LAST = "last seats"
+    LAST_SEATS = "last seats"
     """The remaining options are elected because they do not outnumber the seats."""
-    MEEK = "keep factors"
+    KEEP_FACTORS = "keep factors"
     """Surpluses are transferred by recalculating the keep factors (Meek's method)."""
 
 
@@ -41,15 +41,15 @@ class TransferRound:
     step: RoundAction
     moved: tuple[int, ...]
     """The options whose votes were transferred."""
-    votes: Votes
+    votes: VotesByOption
     """The votes of all elected and continuing options."""
-    exhausted: Number
+    exhausted: VoteCount
     """The non-transferable votes, including fractions lost to rounding."""
-    quota: Number | None = None
+    quota: VoteCount | None = None
     elected: tuple[int, ...] = ()
     """The options elected in this round, in order."""
     excluded: tuple[int, ...] = ()
-    keep: Votes = field(default_factory=dict)
+    keep: VotesByOption = field(default_factory=dict)
     """Meek's method: the keep factor of each elected option."""
 
 
@@ -66,7 +66,7 @@ class PairwiseResult:
     against: int
 
 
-Matrix = Mapping[int, Mapping[int, int]]
+OptionMatrix = Mapping[int, Mapping[int, int]]
 """A number for each ordered pair of distinct options."""
 
 
@@ -74,9 +74,9 @@ Matrix = Mapping[int, Mapping[int, int]]
 class PairwiseMatrix:
     """The pairwise preferences: `pairs[a][b]` ballots rank option `a` above option `b`."""
 
-    pairs: Matrix
+    pairs: OptionMatrix
 
-    def duels(self) -> list[PairwiseResult]:
+    def list_results(self) -> list[PairwiseResult]:
         """List the result of each pair, strongest first. In a tie, the earlier option is listed as the winner."""
         results = []
         for first, second in combinations(self.pairs, 2):
@@ -93,14 +93,14 @@ class PairwiseMatrix:
 
 
 @frozen
-class Paths:
+class StrongestPaths:
     """Schulze method: `paths[a][b]` is the strength of the strongest path from option `a` to option `b`."""
 
-    paths: Matrix
+    paths: OptionMatrix
 
 
 @frozen
-class Locking:
+class LockingRound:
     """Ranked pairs: equally strong defeats, divided into those locked in and those that would create a cycle."""
 
     locked: tuple[PairwiseResult, ...]
@@ -108,7 +108,7 @@ class Locking:
 
 
 @frozen
-class Dropped:
+class DroppedOption:
     """Debian method: an option that missed the quorum or the required majority over the default option.
 
     `votes` ballots rank it above the default option and `against` below. `needed` is the quorum in votes,
@@ -119,11 +119,11 @@ class Dropped:
     test: Literal["quorum", "majority"]
     votes: int
     against: int
-    needed: Number
+    needed: VoteCount
 
 
 @frozen
-class Schwartz:
+class SchwartzRound:
     """Debian method: a Schwartz set and its weakest defeats, which are dropped. The final set has none."""
 
     schwartz: tuple[int, ...]
@@ -131,7 +131,7 @@ class Schwartz:
 
 
 @frozen
-class Totals:
+class OptionTotals:
     """The approvals or points of each option. `most` is the highest total possible from `ballots` ballots."""
 
     totals: Mapping[int, int]
@@ -140,11 +140,11 @@ class Totals:
 
 
 @frozen
-class HouseLine:
+class HouseTotals:
     """The votes and absences in one house."""
 
     name: str
-    seats: int
+    voters: int
     yes: int
     no: int
     abstain: int
@@ -156,7 +156,7 @@ class HouseLine:
 
 
 @frozen
-class WayLine:
+class HouseThresholdCheck:
     """One alternative threshold for a motion, and whether it was met.
 
     `one` is the share required of one house, and `others` the share required of the rest, or "" if there is
@@ -171,16 +171,16 @@ class WayLine:
 
 
 @frozen
-class Houses:
+class HousesRound:
     """A vote by houses: the type of motion, the totals of each house, and each alternative threshold."""
 
     motion: str
-    houses: tuple[HouseLine, ...]
-    ways: tuple[WayLine, ...]
+    houses: tuple[HouseTotals, ...]
+    ways: tuple[HouseThresholdCheck, ...]
 
 
 @frozen
-class Share:
+class ShareCheck:
     """A test of `votes` out of `base` against a minimum or maximum share, `limit`."""
 
     votes: int
@@ -190,16 +190,26 @@ class Share:
 
 
 @frozen
-class Standards:
+class EnquiryRound:
     """An ISO enquiry vote: its two approval criteria, and the numbers of votes excluded from them."""
 
-    participants: Share
-    negatives: Share
+    participants: ShareCheck
+    negatives: ShareCheck
     abstained: int
     unreasoned: int
 
 
-Round = TransferRound | PairwiseMatrix | Paths | Locking | Dropped | Schwartz | Totals | Houses | Standards
+TallyRound = (
+    TransferRound
+    | PairwiseMatrix
+    | StrongestPaths
+    | LockingRound
+    | DroppedOption
+    | SchwartzRound
+    | OptionTotals
+    | HousesRound
+    | EnquiryRound
+)
 
 
 class TieSubject(StrEnum):
@@ -213,12 +223,12 @@ class TieSubject(StrEnum):
 class TieBreakMethod(StrEnum):
     """The way in which a tie was broken, if it was."""
 
-    EARLIER = "earlier rounds"
+    EARLIER_ROUNDS = "earlier rounds"
     DRAW = "draw"
-    CASTING = "casting vote"
-    ALIKE = "makes no difference"
+    CASTING_VOTE = "casting vote"
+    IMMATERIAL = "makes no difference"
     """The same options are elected whichever way the tie is broken."""
-    NOBODY = "unbroken"
+    UNBROKEN = "unbroken"
 
 
 @frozen
@@ -242,7 +252,7 @@ class Tally:
 
     winners: tuple[int, ...]
     """The elected options in order of election, followed by any `tied` options."""
-    rounds: tuple[Round, ...]
+    rounds: tuple[TallyRound, ...]
     tied: tuple[int, ...] = ()
     """The options that tie for the remaining seats."""
     ties: tuple[Tie, ...] = ()

@@ -9,30 +9,30 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from itertools import groupby
 
-from commands.polls.tally.elections import DrawOrder, Rankings
+from commands.polls.tally.elections import DrawOrder, PreferenceProfile
 from commands.polls.tally.outcomes import (
-    Locking,
+    LockingRound,
     PairwiseMatrix,
     PairwiseResult,
-    Paths,
-    Round,
+    StrongestPaths,
     Tally,
+    TallyRound,
     Tie,
     TieBreakMethod,
     TieSubject,
 )
 
-Beaten = dict[int, set[int]]
+DefeatGraph = dict[int, set[int]]
 """For each option, the options that it defeats directly or transitively."""
 
 
-def compare(rankings: Rankings) -> PairwiseMatrix:
+def make_pairwise_matrix(profile: PreferenceProfile) -> PairwiseMatrix:
     """Count, for each ordered pair of options, the ballots that rank the first above the second."""
-    options = rankings.options
+    options = profile.options
     pairs = {option: dict.fromkeys((other for other in options if other != option), 0) for option in options}
-    for tiers, number in rankings.weights.items():
+    for tiers, number in profile.weights.items():
         ranked = {option for tier in tiers for option in tier}
-        below = {*options} if rankings.election.terms.unranked_last else ranked
+        below = {*options} if profile.election.count_options.unranked_last else ranked
         for tier in tiers:
             below.difference_update(tier)
             for better in tier:
@@ -42,7 +42,7 @@ def compare(rankings: Rankings) -> PairwiseMatrix:
     return PairwiseMatrix(pairs)
 
 
-def schulze(rankings: Rankings, drawn: DrawOrder) -> Tally:
+def count_schulze(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
     """Count ranked ballots by the Schulze method, using winning votes.
 
     A defeat's strength is its winner's votes, and a path of defeats is as strong as its weakest link. One
@@ -50,7 +50,7 @@ def schulze(rankings: Rankings, drawn: DrawOrder) -> Tally:
     Schulze, "A new monotonic, clone-independent, reversal symmetric, and Condorcet-consistent single-winner
     election method" (2011).
     """
-    matrix = compare(rankings)
+    matrix = make_pairwise_matrix(profile)
     pairs = matrix.pairs
     paths = {
         option: {other: votes if votes > pairs[other][option] else 0 for other, votes in row.items()}
@@ -66,34 +66,34 @@ def schulze(rankings: Rankings, drawn: DrawOrder) -> Tally:
     beaten = {
         option: {other for other in row if row[other] > paths[other][option]} for option, row in paths.items()
     }
-    return _first(beaten, (matrix, Paths(paths)), drawn)
+    return _make_tally(beaten, (matrix, StrongestPaths(paths)), draw_order)
 
 
-def ranked_pairs(rankings: Rankings, drawn: DrawOrder) -> Tally:
+def count_ranked_pairs(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
     """Count ranked ballots by the ranked pairs method, using winning votes.
 
     Defeats are locked in, strongest first, unless they would create a cycle. Among equally strong defeats,
     all those that would create a cycle, alone or together, are skipped. See T. N. Tideman, "Independence of
     clones as a criterion for voting rules" (1987).
     """
-    pairs = compare(rankings)
-    beaten: Beaten = {option: set() for option in rankings.options}
+    pairs = make_pairwise_matrix(profile)
+    beaten: DefeatGraph = {option: set() for option in profile.options}
     rounds = []
-    defeats = (pair for pair in pairs.duels() if pair.votes > pair.against)
+    defeats = (pair for pair in pairs.list_results() if pair.votes > pair.against)
     for _, equal_defeats in groupby(defeats, key=lambda pair: (pair.votes, pair.against)):
         group = tuple(equal_defeats)
         possible = [pair for pair in group if pair.winner not in beaten[pair.loser]]
-        combined = with_defeats(beaten, possible)
+        combined = add_defeats(beaten, possible)
         locked = tuple(pair for pair in possible if pair.winner not in combined[pair.loser])
-        beaten = with_defeats(beaten, locked)
-        rounds.append(Locking(locked, tuple(pair for pair in group if pair not in locked)))
-    return _first(beaten, (pairs, *rounds), drawn)
+        beaten = add_defeats(beaten, locked)
+        rounds.append(LockingRound(locked, tuple(pair for pair in group if pair not in locked)))
+    return _make_tally(beaten, (pairs, *rounds), draw_order)
 
 
-def with_defeats(beaten: Beaten, duels: Iterable[PairwiseResult]) -> Beaten:
+def add_defeats(beaten: DefeatGraph, defeats: Iterable[PairwiseResult]) -> DefeatGraph:
     """Return a transitively closed copy of the defeat graph with the given defeats added."""
     beaten = {option: set(others) for option, others in beaten.items()}
-    for pair in duels:
+    for pair in defeats:
         gained = {pair.loser, *beaten[pair.loser]}
         for option, others in beaten.items():
             if option == pair.winner or pair.winner in others:
@@ -101,7 +101,9 @@ def with_defeats(beaten: Beaten, duels: Iterable[PairwiseResult]) -> Beaten:
     return beaten
 
 
-def _first(beaten: Mapping[int, set[int]], rounds: tuple[Round, ...], drawn: DrawOrder) -> Tally:
+def _make_tally(
+    beaten: Mapping[int, set[int]], rounds: tuple[TallyRound, ...], draw_order: DrawOrder
+) -> Tally:
     """Rank the options by repeatedly removing the undefeated ones, and elect the first."""
     remaining, ranking = list(beaten), []
     while remaining:
@@ -111,9 +113,9 @@ def _first(beaten: Mapping[int, set[int]], rounds: tuple[Round, ...], drawn: Dra
     leaders = ranking[0]
     if len(leaders) == 1:
         return Tally(leaders, rounds, ranking=tuple(ranking))
-    if drawn:
-        winner = min(leaders, key=drawn.index)
+    if draw_order:
+        winner = min(leaders, key=draw_order.index)
         tie = Tie(0, TieSubject.SEAT, leaders, winner, TieBreakMethod.DRAW)
         return Tally((winner,), rounds, ties=(tie,), ranking=tuple(ranking))
-    tie = Tie(0, TieSubject.SEAT, leaders, None, TieBreakMethod.NOBODY)
+    tie = Tie(0, TieSubject.SEAT, leaders, None, TieBreakMethod.UNBROKEN)
     return Tally(leaders, rounds, tied=leaders, ties=(tie,), ranking=tuple(ranking))

@@ -16,20 +16,25 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
 from bot.i18n import Text
-from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, Scored
-from commands.polls.tally.errors import check_names, check_number, in_line, whole
+from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, ScoreBallot
+from commands.polls.tally.validation import (
+    make_line_error,
+    parse_bounded_int,
+    validate_option_count,
+    validate_option_names,
+)
 
-_HEAD: Final = "Vote"
-_FORMULA: Final = ("=", "+", "-", "@")
+_FIRST_HEADER: Final = "Vote"
+_FORMULA_PREFIXES: Final = ("=", "+", "-", "@")
 """Spreadsheets evaluate a cell that begins with one of these as a formula."""
 
 
-def is_table(text: str) -> bool:
+def is_score_csv(text: str) -> bool:
     """Return whether the text begins with the header of a score ballot CSV file."""
-    return text.lstrip().startswith(f"{_HEAD},")
+    return text.lstrip().startswith(f"{_FIRST_HEADER},")
 
 
-def read_points(text: str) -> BallotSet:
+def parse_score_csv(text: str) -> BallotSet:
     """Parse a CSV file of score ballots.
 
     Raises:
@@ -37,8 +42,8 @@ def read_points(text: str) -> BallotSet:
     """
     rows = csv.reader(io.StringIO(text.lstrip()))
     options = tuple(name.strip() for name in next(rows)[1:])
-    check_number(len(options), 1)
-    check_names([(name, 1) for name in options])
+    validate_option_count(len(options), 1)
+    validate_option_names([(name, 1) for name in options])
     lowest, highest = CountOptions().scale
     ballots = Counter[Ballot]()
     for row in rows:
@@ -46,23 +51,26 @@ def read_points(text: str) -> BallotSet:
             continue
         cells = row[1:]
         if len(cells) != len(options):
-            raise in_line(
+            raise make_line_error(
                 rows.line_num, Text("this row should have {options} numbers.", options=len(options))
             )
-        scores = [whole(cell.strip() or "0", rows.line_num, least=lowest, most=highest) for cell in cells]
-        ballots[Scored(tuple((option, number) for option, number in enumerate(scores) if number))] += 1
+        scores = [
+            parse_bounded_int(cell.strip() or "0", rows.line_num, min_value=lowest, max_value=highest)
+            for cell in cells
+        ]
+        ballots[ScoreBallot(tuple((option, number) for option, number in enumerate(scores) if number))] += 1
     return BallotSet(options, ballots)
 
 
-def write_points(options: Sequence[str], votes: Iterable[tuple[str, Mapping[int, int]]]) -> str:
+def format_score_csv(options: Sequence[str], votes: Iterable[tuple[str, Mapping[int, int]]]) -> str:
     """Format score ballots as CSV.
 
     Each of `votes` is a voter's name and their scores by option index. A ballot without a name is numbered.
     """
     buffer = io.StringIO()
     writer = csv.writer(buffer, lineterminator="\n")
-    writer.writerow((_HEAD, *options))
+    writer.writerow((_FIRST_HEADER, *options))
     for number, (name, scores) in enumerate(votes, 1):
-        label = f"'{name}" if name.startswith(_FORMULA) else name
+        label = f"'{name}" if name.startswith(_FORMULA_PREFIXES) else name
         writer.writerow((label or number, *(scores.get(option, 0) for option in range(len(options)))))
     return buffer.getvalue()

@@ -20,31 +20,31 @@ from fractions import Fraction
 from typing import Final
 
 from bot.i18n import Plural
-from commands.polls.tally.elections import DrawOrder, Rankings, Tiers, nothing_to_count
-from commands.polls.tally.outcomes import Number, RoundAction, Tally, TieSubject
-from commands.polls.tally.ties import TieBreaker, with_ties
-from commands.polls.tally.transfers import Rounds, all_elected, next_tier
+from commands.polls.tally.elections import DrawOrder, PreferenceProfile, Tiers, make_no_ballots_error
+from commands.polls.tally.outcomes import RoundAction, Tally, TieSubject, VoteCount
+from commands.polls.tally.ties import TieBreaker, count_with_tie_breaks
+from commands.polls.tally.transfers import TransferCount, list_next_preferences, make_uncontested_tally
 
-_PLACES: Final = 10**5
+_PRECISION: Final = 10**5
 
-_Ballots = Iterable[tuple[Tiers, int, Number]]
+_Ballots = Iterable[tuple[Tiers, int, VoteCount]]
 """Tuples of a ranking, its number of ballots and the value of each ballot."""
 
 
-def scottish_stv(rankings: Rankings, drawn: DrawOrder) -> Tally:
+def count_scottish_stv(profile: PreferenceProfile, draw_order: DrawOrder) -> Tally:
     """Count ranked ballots by the Scottish rules for the single transferable vote.
 
     Raises:
         CommandError: Every ballot has several first preferences.
     """
-    if len(rankings.options) <= rankings.election.seats:
-        return all_elected(rankings)
-    ballots = [(tiers, number, 1) for tiers, number in rankings.weights.items() if len(tiers[0]) == 1]
+    if len(profile.options) <= profile.election.seats:
+        return make_uncontested_tally(profile)
+    ballots = [(tiers, number, 1) for tiers, number in profile.weights.items() if len(tiers[0]) == 1]
     if not ballots:
-        raise nothing_to_count()
-    tally = with_ties(lambda tie_breaker: _count(rankings, ballots, tie_breaker), drawn)
+        raise make_no_ballots_error()
+    tally = count_with_tie_breaks(lambda tie_breaker: _run_count(profile, ballots, tie_breaker), draw_order)
     with_equal_ranks = sum(
-        number for tiers, number in rankings.weights.items() if any(len(tier) > 1 for tier in tiers)
+        number for tiers, number in profile.weights.items() if any(len(tier) > 1 for tier in tiers)
     )
     if not with_equal_ranks:
         return tally
@@ -56,47 +56,47 @@ def scottish_stv(rankings: Rankings, drawn: DrawOrder) -> Tally:
     return replace(tally, notes=(note,))
 
 
-def _count(rankings: Rankings, first: _Ballots, ties: TieBreaker) -> Tally:
-    seats, valid = rankings.election.seats, sum(number for _, number, _ in first)
+def _run_count(profile: PreferenceProfile, valid_ballots: _Ballots, tie_breaker: TieBreaker) -> Tally:
+    seats, valid = profile.election.seats, sum(number for _, number, _ in valid_ballots)
     quota = valid // (seats + 1) + 1
-    state = Rounds(seats, valid, ties, set(rankings.options))
-    votes: dict[int, Number] = dict.fromkeys(rankings.options, 0)
-    piles: dict[int, list[tuple[Tiers, int, Number]]] = {option: [] for option in rankings.options}
+    state = TransferCount(seats, valid, tie_breaker, set(profile.options))
+    votes: dict[int, VoteCount] = dict.fromkeys(profile.options, 0)
+    piles: dict[int, list[tuple[Tiers, int, VoteCount]]] = {option: [] for option in profile.options}
     with_surplus: set[int] = set()  # Elected options whose surplus has not been transferred yet.
 
     def transfer(ballots: _Ballots) -> None:
         for tiers, number, value in ballots:
-            next_options = next_tier(tiers, state.standing)
+            next_options = list_next_preferences(tiers, state.continuing)
             if len(next_options) == 1:
                 votes[next_options[0]] += number * value
                 piles[next_options[0]].append((tiers, number, value))
 
     def end_round(action: RoundAction, transferred: tuple[int, ...]) -> None:
-        reached = [option for option in state.standing if votes[option] >= quota]
-        elected = state.close(action, transferred, votes, reached, quota)
+        reached = [option for option in state.continuing if votes[option] >= quota]
+        elected = state.end_round(action, transferred, votes, reached, quota)
         with_surplus.update(option for option in elected if votes[option] > quota)
 
-    transfer(first)
-    end_round(RoundAction.FIRST, ())
-    while state.free:
+    transfer(valid_ballots)
+    end_round(RoundAction.FIRST_PREFERENCES, ())
+    while state.vacant_seats:
         if with_surplus:
             max_votes = max(votes[option] for option in with_surplus)
-            option = state.take(
+            option = state.break_tie(
                 [candidate for candidate in with_surplus if votes[candidate] == max_votes], TieSubject.SURPLUS
             )
             with_surplus.remove(option)
             share = Fraction(max_votes - quota) / max_votes
-            transfer((tiers, number, _cut(share * value)) for tiers, number, value in piles.pop(option))
+            transfer((tiers, number, _truncate(share * value)) for tiers, number, value in piles.pop(option))
             votes[option] = quota
             end_round(RoundAction.SURPLUS, (option,))
         else:
-            excluded = state.exclude()
+            excluded = state.exclude_lowest()
             for option in excluded:
                 del votes[option]
                 transfer(piles.pop(option))
             end_round(RoundAction.EXCLUSION, excluded)
-    return state.outcome()
+    return state.make_tally()
 
 
-def _cut(value: Fraction) -> Fraction:
-    return Fraction(int(value * _PLACES), _PLACES)
+def _truncate(value: Fraction) -> Fraction:
+    return Fraction(int(value * _PRECISION), _PRECISION)

@@ -13,9 +13,9 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from commands.polls.tally.elections import DrawOrder
-from commands.polls.tally.outcomes import Tally, Tie, TieBreakMethod, TieSubject, TransferRound, Votes
+from commands.polls.tally.outcomes import Tally, Tie, TieBreakMethod, TieSubject, TransferRound, VotesByOption
 
-_MOST_WAYS: Final = 24
+_MAX_RECOUNTS: Final = 24
 """The most alternative tie-breaks to try. Beyond this, all continuing options are reported as tied."""
 
 
@@ -23,14 +23,16 @@ _MOST_WAYS: Final = 24
 class TieBreaker:
     """The tie-breaking state of one count, which records every tie."""
 
-    drawn: DrawOrder = ()
-    script: tuple[int, ...] = ()
+    draw_order: DrawOrder = ()
+    forced_choices: tuple[int, ...] = ()
     """The options to select, in order, in the first ties that nothing else breaks."""
     ties: list[Tie] = field(default_factory=list)
     unbroken: list[tuple[tuple[int, ...], int]] = field(default_factory=list)
     """Each tie that nothing broke, with the option that was provisionally selected."""
 
-    def take(self, round: int, tied: Sequence[int], over: TieSubject, earlier: Sequence[Votes]) -> int:
+    def break_tie(
+        self, round: int, tied: Sequence[int], subject: TieSubject, earlier_rounds: Sequence[VotesByOption]
+    ) -> int:
         """Select the tied option to exclude or to favour, depending on `subject`, and record the tie.
 
         `earlier_rounds` holds the votes of each previous round, oldest first.
@@ -38,60 +40,60 @@ class TieBreaker:
         between = remaining = tuple(sorted(tied))
         if len(between) == 1:
             return between[0]
-        extreme = min if over is TieSubject.EXCLUSION else max
-        for votes in reversed(earlier):
+        extreme = min if subject is TieSubject.EXCLUSION else max
+        for votes in reversed(earlier_rounds):
             best = extreme(votes[option] for option in remaining)
             remaining = tuple(option for option in remaining if votes[option] == best)
         if len(remaining) == 1:
-            selected, method = remaining[0], TieBreakMethod.EARLIER
-        elif self.drawn:
-            select = max if over is TieSubject.EXCLUSION else min
-            selected, method = select(remaining, key=self.drawn.index), TieBreakMethod.DRAW
+            selected, method = remaining[0], TieBreakMethod.EARLIER_ROUNDS
+        elif self.draw_order:
+            select = max if subject is TieSubject.EXCLUSION else min
+            selected, method = select(remaining, key=self.draw_order.index), TieBreakMethod.DRAW
         else:
             index = len(self.unbroken)
             selected, method = (
-                self.script[index] if index < len(self.script) else remaining[0],
-                TieBreakMethod.NOBODY,
+                self.forced_choices[index] if index < len(self.forced_choices) else remaining[0],
+                TieBreakMethod.UNBROKEN,
             )
             self.unbroken.append((remaining, selected))
-        self.ties.append(Tie(round, over, between, selected, method))
+        self.ties.append(Tie(round, subject, between, selected, method))
         return selected
 
-    def other_ways(self) -> list[tuple[int, ...]]:
+    def list_alternatives(self) -> list[tuple[int, ...]]:
         """List the sequences of forced choices that break a provisionally resolved tie differently."""
         selections = tuple(selected for _, selected in self.unbroken)
         return [
             (*selections[:index], other)
             for index, (tied, _) in enumerate(self.unbroken)
-            if index >= len(self.script)
+            if index >= len(self.forced_choices)
             for other in tied
             if other != selections[index]
         ]
 
 
-def with_ties(count: Callable[[TieBreaker], Tally], drawn: DrawOrder) -> Tally:
+def count_with_tie_breaks(count: Callable[[TieBreaker], Tally], draw_order: DrawOrder) -> Tally:
     """Run a count by rounds, recounting with every alternative if a tie cannot be broken.
 
     If the alternatives elect different options, the tally stops at the first unbroken tie and reports the
     options that could still win as tied.
     """
-    first = TieBreaker(drawn)
+    first = TieBreaker(draw_order)
     tally = count(first)
     possible = certain = frozenset(tally.winners)
-    pending, tried = first.other_ways(), 0
-    while pending and tried < _MOST_WAYS:
-        tie_breaker, tried = TieBreaker(script=pending.pop()), tried + 1
+    pending, tried = first.list_alternatives(), 0
+    while pending and tried < _MAX_RECOUNTS:
+        tie_breaker, tried = TieBreaker(forced_choices=pending.pop()), tried + 1
         winners = frozenset(count(tie_breaker).winners)
         possible, certain = possible | winners, certain & winners
-        pending += tie_breaker.other_ways()
+        pending += tie_breaker.list_alternatives()
     if not pending and possible == certain:
         resolved = (
-            replace(tie, by=TieBreakMethod.ALIKE) if tie.by is TieBreakMethod.NOBODY else tie
+            replace(tie, by=TieBreakMethod.IMMATERIAL) if tie.by is TieBreakMethod.UNBROKEN else tie
             for tie in first.ties
         )
         return replace(tally, ties=tuple(resolved))
     # The rounds are valid only up to the first unbroken tie.
-    *broken, unbroken_tie = first.ties[: [tie.by for tie in first.ties].index(TieBreakMethod.NOBODY) + 1]
+    *broken, unbroken_tie = first.ties[: [tie.by for tie in first.ties].index(TieBreakMethod.UNBROKEN) + 1]
     rounds = [round_ for round_ in tally.rounds if isinstance(round_, TransferRound)][
         : unbroken_tie.round - 1
     ]

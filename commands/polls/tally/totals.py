@@ -7,22 +7,29 @@ from __future__ import annotations
 
 from bot.errors import CommandError, ErrorCode
 from bot.i18n import Text
-from commands.polls.tally.elections import Approved, BallotSet, DrawOrder, Ranked, Scored, nothing_to_count
-from commands.polls.tally.outcomes import Tally, Tie, TieBreakMethod, TieSubject, Totals
+from commands.polls.tally.elections import (
+    ApprovalBallot,
+    BallotSet,
+    DrawOrder,
+    RankedBallot,
+    ScoreBallot,
+    make_no_ballots_error,
+)
+from commands.polls.tally.outcomes import OptionTotals, Tally, Tie, TieBreakMethod, TieSubject
 
 
-def approval(election: BallotSet, drawn: DrawOrder) -> Tally:
+def count_approval_ballots(election: BallotSet, draw_order: DrawOrder) -> Tally:
     """Count by approval voting. A ranked ballot approves every option that it ranks.
 
     Raises:
         CommandError: There are no ballots, or some are neither approvals nor rankings.
     """
-    totals = dict.fromkeys(election.standing, 0)
+    totals = dict.fromkeys(election.active_options, 0)
     for ballot, weight in election.ballots.items():
         match ballot:
-            case Approved(options):
+            case ApprovalBallot(options):
                 approved = {*options}
-            case Ranked(tiers):
+            case RankedBallot(tiers):
                 approved = {option for tier in tiers for option in tier}
             case _:
                 raise CommandError(
@@ -30,19 +37,19 @@ def approval(election: BallotSet, drawn: DrawOrder) -> Tally:
                 )
         for option in approved & totals.keys():
             totals[option] += weight
-    return _most(election, totals, 1, drawn)
+    return _elect_highest(election, totals, 1, draw_order)
 
 
-def score(election: BallotSet, drawn: DrawOrder) -> Tally:
+def count_score_ballots(election: BallotSet, draw_order: DrawOrder) -> Tally:
     """Count by score voting. An unscored option receives the lowest score.
 
     Raises:
         CommandError: There are no ballots, or some are not score ballots.
     """
-    lowest, highest = election.terms.scale
-    totals = dict.fromkeys(election.standing, 0)
+    lowest, highest = election.count_options.scale
+    totals = dict.fromkeys(election.active_options, 0)
     for ballot, weight in election.ballots.items():
-        if not isinstance(ballot, Scored):
+        if not isinstance(ballot, ScoreBallot):
             raise CommandError(
                 Text("This rule counts scores, which only a JSON file can hold. The ballots are none."),
                 ErrorCode.MALFORMED,
@@ -50,14 +57,16 @@ def score(election: BallotSet, drawn: DrawOrder) -> Tally:
         scores = dict(ballot.scores)
         for option in totals:
             totals[option] += weight * scores.get(option, lowest)
-    return _most(election, totals, highest, drawn)
+    return _elect_highest(election, totals, highest, draw_order)
 
 
-def _most(election: BallotSet, totals: dict[int, int], highest: int, drawn: DrawOrder) -> Tally:
+def _elect_highest(
+    election: BallotSet, totals: dict[int, int], max_score: int, draw_order: DrawOrder
+) -> Tally:
     """Elect the options with the highest totals. `max_score` is the most that one ballot can give an option."""
     ballots = sum(election.ballots.values())
     if not ballots:
-        raise nothing_to_count()
+        raise make_no_ballots_error()
     ranking = tuple(
         tuple(option for option in totals if totals[option] == total)
         for total in sorted(set(totals.values()), reverse=True)
@@ -69,14 +78,14 @@ def _most(election: BallotSet, totals: dict[int, int], highest: int, drawn: Draw
         vacant_seats = election.seats - len(winners)
         if len(tier) <= vacant_seats:
             winners += tier
-        elif vacant_seats and drawn:
-            for winner in sorted(tier, key=drawn.index)[:vacant_seats]:
+        elif vacant_seats and draw_order:
+            for winner in sorted(tier, key=draw_order.index)[:vacant_seats]:
                 still_tied = tuple(option for option in tier if option not in winners)
                 winners.append(winner)
                 ties.append(Tie(0, TieSubject.SEAT, still_tied, winner, TieBreakMethod.DRAW))
         elif vacant_seats:
             tied = tier
-            ties.append(Tie(0, TieSubject.SEAT, tier, None, TieBreakMethod.NOBODY))
+            ties.append(Tie(0, TieSubject.SEAT, tier, None, TieBreakMethod.UNBROKEN))
             break
-    rounds = (Totals(totals, ballots * highest, ballots),)
+    rounds = (OptionTotals(totals, ballots * max_score, ballots),)
     return Tally((*winners, *tied), rounds, tied, tuple(ties), ranking)

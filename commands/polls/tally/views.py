@@ -8,25 +8,25 @@ from bot.blocks import Block, FieldList, Heading, Paragraph, Table
 from bot.i18n import Code, LazyText, Plural, Text
 from commands.polls.tally import round_views
 from commands.polls.tally.elections import BallotSet
-from commands.polls.tally.methods import rule_named
+from commands.polls.tally.methods import get_counting_rule
 from commands.polls.tally.outcomes import PairwiseMatrix, Tally, Tie, TieBreakMethod, TieSubject
 
 
-def page(election: BallotSet, rule: str, outcome: Tally) -> tuple[Block, ...]:
+def render_tally(election: BallotSet, rule: str, tally: Tally) -> tuple[Block, ...]:
     """Render a full report of a count, ending with the result."""
     return (
-        FieldList(tuple(_facts(election, rule))),
-        Paragraph(rule_named(rule).about),
-        *round_views.shown(election, outcome.rounds),
-        *map(Paragraph, outcome.notes),
-        *(Paragraph(_tie(election, tie)) for tie in outcome.ties),
-        *_order(election, outcome),
+        FieldList(tuple(_iter_summary_fields(election, rule))),
+        Paragraph(get_counting_rule(rule).description),
+        *round_views.render_rounds(election, tally.rounds),
+        *map(Paragraph, tally.notes),
+        *(Paragraph(_format_tie(election, tie)) for tie in tally.ties),
+        *_render_ranking(election, tally),
         Heading(Text("Result")),
-        *map(Paragraph, _result(election, rule, outcome)),
+        *map(Paragraph, _iter_result_lines(election, rule, tally)),
     )
 
 
-def _facts(election: BallotSet, rule: str) -> Iterator[tuple[LazyText, LazyText]]:
+def _iter_summary_fields(election: BallotSet, rule: str) -> Iterator[tuple[LazyText, LazyText]]:
     if election.title:
         yield Text("Title"), Text("{title}", title=election.title)
     yield Text("Rule"), Text("{rule}", rule=Code(rule))
@@ -34,27 +34,27 @@ def _facts(election: BallotSet, rule: str) -> Iterator[tuple[LazyText, LazyText]
     yield Text("Options"), Text("{number}", number=len(election.options))
     yield Text("Seats"), Text("{number}", number=election.seats)
     if election.withdrawn:
-        yield Text("Withdrawn"), election.shown(*sorted(election.withdrawn))
+        yield Text("Withdrawn"), election.format_options(*sorted(election.withdrawn))
 
 
-def _order(election: BallotSet, outcome: Tally) -> Iterator[Block]:
+def _render_ranking(election: BallotSet, tally: Tally) -> Iterator[Block]:
     """Render the full ranking of a pairwise method, whose rounds do not show it."""
     if (
-        not any(isinstance(tally_round, PairwiseMatrix) for tally_round in outcome.rounds)
-        or len(outcome.ranking) < 2
+        not any(isinstance(tally_round, PairwiseMatrix) for tally_round in tally.rounds)
+        or len(tally.ranking) < 2
     ):
         return
     yield Heading(Text("The whole order"))
     rows: list[tuple[LazyText, ...]] = []
-    for tier in outcome.ranking:
+    for tier in tally.ranking:
         rank = Text("{number}", number=len(rows) + 1)
-        rows += [(rank, election.shown(option)) for option in tier]
+        rows += [(rank, election.format_options(option)) for option in tier]
     yield Table((Text("Place"), Text("Option")), tuple(rows))
 
 
-def _tie(election: BallotSet, tie: Tie) -> LazyText:
+def _format_tie(election: BallotSet, tie: Tie) -> LazyText:
     """Describe a tie and how it was broken."""
-    tied = election.shown(*tie.between)
+    tied = election.format_options(*tie.between)
     description = {
         TieSubject.SEAT: Text("{tied} tied for a seat.", tied=tied),
         TieSubject.EXCLUSION: Text("Round {n}: {tied} tied for being excluded.", n=tie.round, tied=tied),
@@ -64,17 +64,17 @@ def _tie(election: BallotSet, tie: Tie) -> LazyText:
     }[tie.over]
     if tie.taken is None:
         return Text("{what} Nothing breaks this tie.", what=description)
-    selected = election.shown(tie.taken)
+    selected = election.format_options(tie.taken)
     match tie.by:
-        case TieBreakMethod.EARLIER:
+        case TieBreakMethod.EARLIER_ROUNDS:
             return Text(
                 "{what} The earlier rounds told them apart: it was {taken}.", what=description, taken=selected
             )
         case TieBreakMethod.DRAW:
             return Text("{what} The draw fell on {taken}.", what=description, taken=selected)
-        case TieBreakMethod.CASTING:
+        case TieBreakMethod.CASTING_VOTE:
             return Text("{what} The casting vote chose {taken}.", what=description, taken=selected)
-        case TieBreakMethod.ALIKE | TieBreakMethod.NOBODY:
+        case TieBreakMethod.IMMATERIAL | TieBreakMethod.UNBROKEN:
             return Text(
                 "{what} It was {taken} here. The same are elected in any case.",
                 what=description,
@@ -82,25 +82,25 @@ def _tie(election: BallotSet, tie: Tie) -> LazyText:
             )
 
 
-def _result(election: BallotSet, rule: str, outcome: Tally) -> Iterator[LazyText]:
-    if outcome.carried is not None:
-        yield Text("Carried.") if outcome.carried else Text("Not carried.")
+def _iter_result_lines(election: BallotSet, rule: str, tally: Tally) -> Iterator[LazyText]:
+    if tally.carried is not None:
+        yield Text("Carried.") if tally.carried else Text("Not carried.")
         return
-    elected = [option for option in outcome.winners if option not in outcome.tied]
+    elected = [option for option in tally.winners if option not in tally.tied]
     if elected:
         yield Plural(
             "Elected: {options}.",
             "Elected, in this order: {options}.",
             n=len(elected),
-            options=election.shown(*elected),
+            options=election.format_options(*elected),
         )
-    if not outcome.tied:
+    if not tally.tied:
         return
     yield Plural(
         "Not decided: {tied} tie for {n} seat.",
         "Not decided: {tied} tie for {n} seats.",
-        n=min(election.seats, len(election.standing)) - len(elected),
-        tied=election.shown(*outcome.tied),
+        n=min(election.seats, len(election.active_options)) - len(elected),
+        tied=election.format_options(*tally.tied),
     )
     if rule == "debian":
         yield Text(

@@ -11,26 +11,26 @@ from bot import blocks
 from bot.blocks import Block, Button, ButtonRow, Footnote, Heading, Paragraph, StatusLine
 from bot.errors import CommandError, ErrorCode
 from bot.framework import buttons
-from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, StakeholderName, Text, verbatim
+from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, StakeholderName, Text, verbatim_text
 from bot.i18n.translated import combine_translations
 from bot.models.interactions import Reply
 from bot.rendering import phrases
 from bot.rendering.role_labels import capitalize_first
 from commands.polls.models import PollDetails
 from commands.polls.rules.methods import ABSTAIN, OBJECT, VotingMethod
-from commands.polls.rules.options import ChoiceFault, InvalidChoiceError
-from commands.polls.rules.rankings import tiers_of
-from commands.polls.rules.scores import NONE
+from commands.polls.rules.options import ChoiceErrorCode, InvalidChoiceError
+from commands.polls.rules.rankings import parse_tiers
+from commands.polls.rules.scores import ALL_LOWEST
 from commands.polls.views import draws, labels
-from commands.polls.views.card import ASKS, times_before_close, vote_buttons
+from commands.polls.views.card import BALLOT_FORM_PROMPTS, format_early_slot_warning, render_vote_controls
 from commands.polls.views.labels import make_poll_button
 from storage.members.role_mappings import RoleMapping
 from storage.polls.polls import Poll, PollBase, SharedPoll
-from storage.polls.states import Visibility
+from storage.polls.states import VoteVisibility
 
-_WINDOW = 5
+_RANKS_PER_FORM = 5
 """The number of ranks that one ballot form asks for."""
-_MOST_ROLES = 4
+_MAX_STAKEHOLDER_BUTTONS = 4
 """The most buttons that offer to represent another stakeholder group."""
 
 
@@ -38,14 +38,14 @@ _MOST_ROLES = 4
 
 
 @lru_cache(maxsize=256)  # Everyone who casts the same vote gets the same reply.
-def voted(
+def make_vote_reply(
     poll: SharedPoll,
     choice: str,
-    before: str,
+    previous_choice: str,
     reason: str = "",
-    twice: str = "",
+    duplicate: str = "",
     objection: LazyText | None = None,
-    speaks: str = "",
+    stakeholder: str = "",
 ) -> Reply:
     """Build the reply that confirms a vote by repeating it.
 
@@ -58,31 +58,36 @@ def voted(
         objection: A notice about the objection that the vote raised or withdrew.
         stakeholder: The stakeholder group that the voter represents through a platform role, or "".
     """
-    withdraw_button = take_back(poll)
+    withdraw_button = make_withdraw_vote_button(poll)
     if choice == OBJECT and objection is not None:
         withdraw_row = ButtonRow((replace(withdraw_button, label=Text("Withdraw")),))
         return Reply(
-            (Paragraph(objection), withdraw_row), brief=brief(poll, choice), otherwise=withdraw_button
+            (Paragraph(objection), withdraw_row),
+            summary_line=format_vote_summary(poll, choice),
+            undo_button=withdraw_button,
         )
     lines = [
-        labels.join_sentences(_vote(poll, choice, before, speaks), *labels.names_follow(poll, bool(before)))
+        labels.join_sentences(
+            _format_vote_confirmation(poll, choice, previous_choice, stakeholder),
+            *labels.format_names_notice(poll, bool(previous_choice)),
+        )
     ]
-    if twice:
-        lines.append(_stood_twice(poll, choice, twice))
-    if reason and choice != before:
-        lines.append(phrases.saved(reason))
+    if duplicate:
+        lines.append(_format_duplicate_notice(poll, choice, duplicate))
+    if reason and choice != previous_choice:
+        lines.append(phrases.format_saved_notice(reason))
     if objection is not None:
         lines.append(objection)
-    blocks = (*map(Paragraph, lines), *_changing(poll, choice, reason=reason))
-    return Reply(blocks, brief=brief(poll, choice), otherwise=withdraw_button)
+    blocks = (*map(Paragraph, lines), *_render_follow_up_buttons(poll, choice, reason=reason))
+    return Reply(blocks, summary_line=format_vote_summary(poll, choice), undo_button=withdraw_button)
 
 
-def entered(poll: Poll, name: str, choice: str, *, has_address: bool) -> tuple[Block, ...]:
+def render_vote_entered(poll: Poll, name: str, choice: str, *, has_address: bool) -> tuple[Block, ...]:
     """Render the reply to a facilitator who entered a vote for another member.
 
     `has_address` says whether that member can be notified.
     """
-    saved_vote = Text("Vote of {name}: {choice}.", name=name, choice=Bold(vote_in_words(poll, choice)))
+    saved_vote = Text("Vote of {name}: {choice}.", name=name, choice=Bold(format_vote(poll, choice)))
     if not has_address:
         return Paragraph(saved_vote), Paragraph(
             Text("{name} has no address here, so I cannot tell them.", name=name)
@@ -93,32 +98,32 @@ def entered(poll: Poll, name: str, choice: str, *, has_address: bool) -> tuple[B
     return Paragraph(saved_vote), Paragraph(can_change)
 
 
-def saved(reason: str) -> tuple[Block, ...]:
+def render_saved_reason(reason: str) -> tuple[Block, ...]:
     """Render a paragraph that repeats a saved reason, or nothing if it is empty."""
-    return (Paragraph(phrases.saved(reason)),) if reason else ()
+    return (Paragraph(phrases.format_saved_notice(reason)),) if reason else ()
 
 
-def voted_secretly(poll: Poll, choice: str) -> tuple[Block, ...]:
+def render_secret_vote_counted(poll: Poll, choice: str) -> tuple[Block, ...]:
     """Render the confirmation of a secret vote.
 
     With an empty `choice` the reply does not reveal the vote, so it can be stored.
     """
     if not choice:
         return (Paragraph(Text("Your secret vote is counted.")),)
-    text = Text("Your secret vote is counted: {choice}.", choice=Bold(vote_in_words(poll, choice)))
-    return (Paragraph(text), *_changing(poll, choice, reason=""))
+    text = Text("Your secret vote is counted: {choice}.", choice=Bold(format_vote(poll, choice)))
+    return (Paragraph(text), *_render_follow_up_buttons(poll, choice, reason=""))
 
 
-def brief(poll: PollBase, choice: str) -> LazyText:
+def format_vote_summary(poll: PollBase, choice: str) -> LazyText:
     """Format the line that replaces a poll in the daily message once the member has voted."""
-    if poll.visibility == Visibility.SECRET:
+    if poll.visibility == VoteVisibility.SECRET:
         return Text("Your secret vote is counted: {question}", question=poll.question)
     return Text(
-        "You voted {choice}: {question}", choice=Bold(vote_in_words(poll, choice)), question=poll.question
+        "You voted {choice}: {question}", choice=Bold(format_vote(poll, choice)), question=poll.question
     )
 
 
-_GIVEN = {
+_BALLOT_LABELS = {
     VotingMethod.APPROVAL: Text("Your answers:"),
     VotingMethod.RANKED: Text("Your order:"),
     VotingMethod.SCORE: Text("Your points:"),
@@ -126,61 +131,65 @@ _GIVEN = {
 }
 
 
-def _vote(poll: PollBase, choice: str, before: str, speaks: str = "") -> LazyText:
-    vote, until = Bold(vote_in_words(poll, choice)), ShortDateTime(poll.closes_at)
-    if choice == before:
+def _format_vote_confirmation(
+    poll: PollBase, choice: str, previous_choice: str, stakeholder: str = ""
+) -> LazyText:
+    vote, until = Bold(format_vote(poll, choice)), ShortDateTime(poll.closes_at)
+    if choice == previous_choice:
         return Text("Your vote is already {choice}.", choice=vote)
-    if poll.method in _GIVEN and choice != ABSTAIN:
-        label = _GIVEN[VotingMethod(poll.method)]
+    if poll.method in _BALLOT_LABELS and choice != ABSTAIN:
+        label = _BALLOT_LABELS[VotingMethod(poll.method)]
         return Text(
             "{given} {choice}\nYou can change it until {closes}.", given=label, choice=vote, closes=until
         )
-    if before:
+    if previous_choice:
         return Text("Changed: you now vote {choice}.", choice=vote)
-    if speaks:
+    if stakeholder:
         return Text(
             "You voted {choice}. You represent: {stakeholder}. You can change it until {closes}.",
             choice=vote,
-            stakeholder=speaks,
+            stakeholder=stakeholder,
             closes=until,
         )
     return Text("You voted {choice}. You can change it until {closes}.", choice=vote, closes=until)
 
 
-def vote_in_words(poll: PollBase, choice: str) -> LazyText:
+def format_vote(poll: PollBase, choice: str) -> LazyText:
     """Format a stored choice for its voter: "yes", "1. Nairobi 2. Geneva", "Access 5 and Prices 3"."""
-    if choice == NONE and poll.method == VotingMethod.AVAILABILITY:
+    if choice == ALL_LOWEST and poll.method == VotingMethod.AVAILABILITY:
         return Text("none suits you")
     if poll.method != VotingMethod.RANKED or choice == ABSTAIN or ">" not in choice:
         return labels.format_choice(poll.options, choice)
-    return verbatim(combine_translations(lambda options: _places(options, choice), poll.options))
+    return verbatim_text(
+        combine_translations(lambda options: _format_numbered_ranking(options, choice), poll.options)
+    )
 
 
-def _places(options: Sequence[str], choice: str) -> str:
-    tiers = (" = ".join(options[index] for index in tier) for tier in tiers_of(choice))
+def _format_numbered_ranking(options: Sequence[str], choice: str) -> str:
+    tiers = (" = ".join(options[index] for index in tier) for tier in parse_tiers(choice))
     return " ".join(f"{number}. {names}" for number, names in enumerate(tiers, 1))
 
 
-def _stood_twice(poll: PollBase, choice: str, twice: str) -> LazyText:
-    option, index = labels.format_choice(poll.options, twice), choice.split(">").index(twice)
+def _format_duplicate_notice(poll: PollBase, choice: str, duplicate: str) -> LazyText:
+    option, index = labels.format_choice(poll.options, duplicate), choice.split(">").index(duplicate)
     return Text("{answer} stood twice. It is number {n}.", answer=option, n=index + 1)
 
 
-def _changing(poll: PollBase, choice: str, *, reason: str) -> tuple[Block, ...]:
+def _render_follow_up_buttons(poll: PollBase, choice: str, *, reason: str) -> tuple[Block, ...]:
     """Render buttons to change a vote that needs a form, to rank more options, and to add a reason."""
     buttons: list[Button] = []
-    if poll.method in ASKS:
-        buttons.append(labels.vote_button(poll, Text("Change")))
+    if poll.method in BALLOT_FORM_PROMPTS:
+        buttons.append(labels.make_vote_button(poll, Text("Change")))
     if poll.method == VotingMethod.RANKED and choice != ABSTAIN:
         ranked_count = choice.count(">") + 1
-        if _WINDOW <= ranked_count < len(poll.options):
-            buttons.append(labels.vote_button(poll, Text("Rank more"), place=str(ranked_count + 1)))
-    if not reason and poll.visibility != Visibility.SECRET:
-        buttons.append(add_reason(poll))
+        if _RANKS_PER_FORM <= ranked_count < len(poll.options):
+            buttons.append(labels.make_vote_button(poll, Text("Rank more"), place=str(ranked_count + 1)))
+    if not reason and poll.visibility != VoteVisibility.SECRET:
+        buttons.append(make_add_reason_button(poll))
     return (ButtonRow(tuple(buttons)),) if buttons else ()
 
 
-def speak_for(group_id: int, roles: Sequence[RoleMapping]) -> ButtonRow:
+def render_stakeholder_buttons(group_id: int, roles: Sequence[RoleMapping]) -> ButtonRow:
     """Render buttons with which a member who has several mapped roles chooses a stakeholder group."""
     return ButtonRow(
         tuple(
@@ -190,22 +199,22 @@ def speak_for(group_id: int, roles: Sequence[RoleMapping]) -> ButtonRow:
                 group_id,
                 stakeholder=str(role.stakeholder_id),
             )
-            for role in roles[:_MOST_ROLES]
+            for role in roles[:_MAX_STAKEHOLDER_BUTTONS]
         )
     )
 
 
-def add_reason(poll: PollBase) -> Button:
+def make_add_reason_button(poll: PollBase) -> Button:
     """Build a button that adds a reason to a vote without changing the choice."""
-    return labels.vote_button(poll, Text("Add reason"), choice="=", window="yes")
+    return labels.make_vote_button(poll, Text("Add reason"), choice="=", window="yes")
 
 
-def take_back(poll: PollBase) -> Button:
+def make_withdraw_vote_button(poll: PollBase) -> Button:
     """Build a button that withdraws the caller's vote."""
     return make_poll_button(poll, Text("Take my vote back"), "poll vote", choice="-")
 
 
-def taken_back(poll: Poll, objection: LazyText | None = None) -> tuple[Block, ...]:
+def render_vote_withdrawn(poll: Poll, objection: LazyText | None = None) -> tuple[Block, ...]:
     """Render the confirmation that a vote was withdrawn, with any notice about its objection."""
     text = Text(
         "Your vote is taken back. You can vote again until {closes}.", closes=ShortDateTime(poll.closes_at)
@@ -213,116 +222,118 @@ def taken_back(poll: Poll, objection: LazyText | None = None) -> tuple[Block, ..
     return (Paragraph(text), *((Paragraph(objection),) if objection else ()))
 
 
-def with_question(poll: PollBase, answer: Sequence[Block]) -> tuple[Block, ...]:
+def append_question_footnote(poll: PollBase, reply_blocks: Sequence[Block]) -> tuple[Block, ...]:
     """Add the poll's question as a footnote below the reply to a vote."""
-    return (*answer, Footnote(verbatim(poll.question)))
+    return (*reply_blocks, Footnote(verbatim_text(poll.question)))
 
 
-def asked_anew(poll: Poll, changed: Sequence[LazyText]) -> tuple[Block, ...]:
+def render_revote_prompt(poll: Poll, edit_notices: Sequence[LazyText]) -> tuple[Block, ...]:
     """Render the current question and its vote controls for someone who voted on an earlier text.
 
     `edit_notices` describe the edits since their last vote, if they have one.
     """
     return (
-        Heading(verbatim(poll.question)),
-        Paragraph(phrases.join_lines(_anew(poll), *changed)),
-        *vote_buttons(poll),
+        Heading(verbatim_text(poll.question)),
+        Paragraph(phrases.join_lines(_format_changed_notice(poll), *edit_notices)),
+        *render_vote_controls(poll),
     )
 
 
-def has_changed(poll: Poll) -> CommandError:
+def question_changed_error(poll: Poll) -> CommandError:
     """Build the error that is shown instead of a ballot form if the question has changed."""
-    text = phrases.join_lines(Text("{question}", question=Bold(poll.question)), _anew(poll))
+    text = phrases.join_lines(Text("{question}", question=Bold(poll.question)), _format_changed_notice(poll))
     return CommandError(
         text,
         ErrorCode.CONFLICT,
         buttons=(
             make_poll_button(poll, Text("Details"), "poll show"),
-            labels.vote_button(poll, Text("Vote")),
+            labels.make_vote_button(poll, Text("Vote")),
         ),
     )
 
 
-def _anew(poll: Poll) -> LazyText:
-    if poll.unconfirmed:
+def _format_changed_notice(poll: Poll) -> LazyText:
+    if poll.has_outdated_vote:
         return Text("The question changed after you voted. Please vote again.")
     return Text("The question has just changed. Please vote on this one.")
 
 
-def explain_invalid_choice(poll: Poll, bad: InvalidChoiceError) -> LazyText:
+def explain_invalid_choice(poll: Poll, error: InvalidChoiceError) -> LazyText:
     """Explain why a text is not a vote. For a secret ballot the text is not repeated."""
-    candidates = labels.answers(poll.options, bad.candidates)
-    match bad.fault:
-        case ChoiceFault.AMBIGUOUS:
+    candidates = labels.format_valid_inputs(poll.options, error.candidates)
+    match error.code:
+        case ChoiceErrorCode.AMBIGUOUS:
             return Text("This could mean {candidates}. Which one?", candidates=candidates)
-        case ChoiceFault.SEVERAL:
+        case ChoiceErrorCode.TOO_MANY:
             return Text("Choose one answer only.")
-        case ChoiceFault.TWICE:
+        case ChoiceErrorCode.DUPLICATE:
             return Text("You name {candidates} twice. Name each answer once.", candidates=candidates)
-        case ChoiceFault.MARK:
+        case ChoiceErrorCode.INVALID_RATING:
             return Text("Give each answer one of these: {marks}.", marks=candidates)
-        case ChoiceFault.EMPTY | ChoiceFault.UNKNOWN:
+        case ChoiceErrorCode.EMPTY | ChoiceErrorCode.UNKNOWN:
             pass
     text = Text("This is not an answer here. Choose from {candidates}.", candidates=candidates)
-    return quote_invalid_vote(poll, bad.typed, text)
+    return quote_invalid_vote(poll, error.text, text)
 
 
-def quote_invalid_vote(poll: Poll, typed: str, explanation: LazyText) -> LazyText:
+def quote_invalid_vote(poll: Poll, raw: str, explanation: LazyText) -> LazyText:
     """Put what was typed in front of an explanation, unless the poll is secret."""
-    if poll.visibility == Visibility.SECRET or not typed.strip():
+    if poll.visibility == VoteVisibility.SECRET or not raw.strip():
         return explanation
-    return labels.join_sentences(Text("You wrote: “{text}”", text=typed[:100]), explanation)
+    return labels.join_sentences(Text("You wrote: “{text}”", text=raw[:100]), explanation)
 
 
 # Replies to a poll's managers
 
 
-def ended(details: PollDetails) -> tuple[Block, ...]:
+def render_poll_ended(details: PollDetails) -> tuple[Block, ...]:
     """Render the outcome for the person who closed the poll or broke its tie."""
     assert details.outcome is not None, "a poll that is over"
-    return details.outcome.line, *draws.notes(details)
+    return details.outcome.status_line, *draws.render_tie_details(details)
 
 
-def withdrawn(
-    poll: Poll, reason: str, *, undone: bool, can_reopen: bool = True, objections: int = 0
+def render_poll_canceled(
+    poll: Poll, reason: str, *, is_undone: bool, can_reopen: bool = True, open_objections: int = 0
 ) -> tuple[Block, ...]:
     """Render the confirmation that a poll or item was cancelled, or that posting it was undone.
 
     `open_objections` is the number of objections that are open against a cancelled item.
     """
-    if undone:
-        return (StatusLine(Text("Undone:"), verbatim(poll.question)),)
+    if is_undone:
+        return (StatusLine(Text("Undone:"), verbatim_text(poll.question)),)
     undo = buttons.make_inverse_buttons(
         "poll reopen", *labels.make_poll_button(poll, Text("Undo"), "poll reopen").values
     )
-    confirmation = StatusLine(Text("Cancelled:"), verbatim(poll.question)), *saved(reason)
+    confirmation = StatusLine(Text("Cancelled:"), verbatim_text(poll.question)), *render_saved_reason(reason)
     if not can_reopen:
         return confirmation
-    if poll.part_of is None:
+    if poll.parent_id is None:
         return *confirmation, ButtonRow((*undo, labels.make_repeat_button(poll)))
     sentences: list[LazyText] = [Text("The other parts go on.")]
-    if objections:
+    if open_objections:
         sentences.append(
             Plural(
                 "{n} objection to it stays on the record, and needs no answer.",
                 "{n} objections to it stay on the record, and need no answer.",
-                n=objections,
+                n=open_objections,
             )
         )
     return *confirmation, Paragraph(labels.join_sentences(*sentences)), ButtonRow(undo)
 
 
-def reopened(poll: Poll) -> tuple[Block, ...]:
+def render_poll_reopened(poll: Poll) -> tuple[Block, ...]:
     """Render the confirmation that a cancelled poll is open again."""
-    return (StatusLine(Text("Open again:", context="done"), verbatim(poll.question)),)
+    return (StatusLine(Text("Open again:", context="done"), verbatim_text(poll.question)),)
 
 
-def amended(new: LazyText) -> Block:
+def render_poll_edited(new_text: LazyText) -> Block:
     """Render a status line with the new text of an edited poll."""
-    return StatusLine(Text("Changed:"), new)
+    return StatusLine(Text("Changed:"), new_text)
 
 
-def after_edit(poll: Poll, asked: int, counted: int, *, kept: bool = False) -> tuple[Block, ...]:
+def render_edit_effect(
+    poll: Poll, invalidated_count: int, valid_count: int, *, were_kept: bool = False
+) -> tuple[Block, ...]:
     """Tell the editor how an edit affects existing votes or signatures.
 
     Args:
@@ -332,52 +343,56 @@ def after_edit(poll: Poll, asked: int, counted: int, *, kept: bool = False) -> t
         were_kept: True if these were kept through the edit, False if it restored their text.
     """
     sentences: list[LazyText] = []
-    if asked and poll.method == VotingMethod.SIGNATURES:
+    if invalidated_count and poll.method == VotingMethod.SIGNATURES:
         sentences.append(
-            Plural("{n} person who signed is asked again.", "{n} people who signed are asked again.", n=asked)
+            Plural(
+                "{n} person who signed is asked again.",
+                "{n} people who signed are asked again.",
+                n=invalidated_count,
+            )
         )
-    elif asked:
+    elif invalidated_count:
         sentences.append(
             Plural(
                 "{n} person who voted is asked to vote again.",
                 "{n} people who voted are asked to vote again.",
-                n=asked,
+                n=invalidated_count,
             )
         )
-    if counted and kept:
+    if valid_count and were_kept:
         sentences.append(
             Plural(
                 "{n} person has answered. That stays, and they are told.",
                 "{n} people have answered. That stays, and they are told.",
-                n=counted,
+                n=valid_count,
             )
         )
-    elif counted:
+    elif valid_count:
         sentences.append(
             Plural(
                 "{n} person answered this text before. That counts again.",
                 "{n} people answered this text before. That counts again.",
-                n=counted,
+                n=valid_count,
             )
         )
     return (Paragraph(labels.join_sentences(*sentences)),) if sentences else ()
 
 
-def extended(poll: Poll, until: datetime, reason: str) -> tuple[Block, ...]:
+def render_poll_extended(poll: Poll, until: datetime, reason: str) -> tuple[Block, ...]:
     """Render the confirmation of a poll's new deadline."""
-    warning = map(Paragraph, times_before_close(poll, until))
+    warning = map(Paragraph, format_early_slot_warning(poll, until))
     return (
         StatusLine(Text("New date:"), Text("{until}.", until=ShortDateTime(until))),
-        Paragraph(verbatim(poll.question)),
-        *saved(reason),
+        Paragraph(verbatim_text(poll.question)),
+        *render_saved_reason(reason),
         *warning,
     )
 
 
-def reminded_before(last: datetime, again: datetime) -> LazyText:
+def format_reminder_cooldown(last_sent_at: datetime, next_allowed_at: datetime) -> LazyText:
     """Say when the channel was last reminded and when the next reminder is allowed."""
     return Text(
         "The channel was reminded {last}. You can remind it again {again}.",
-        last=RelativeTime(last),
-        again=RelativeTime(again),
+        last=RelativeTime(last_sent_at),
+        again=RelativeTime(next_allowed_at),
     )

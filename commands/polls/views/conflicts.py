@@ -5,37 +5,39 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, FieldList, Paragraph, StatusLine
-from bot.i18n import LazyText, Plural, Text, join_and, verbatim
-from commands.polls.models import OwnVote, PollDetails
+from bot.i18n import LazyText, Plural, Text, join_and, verbatim_text
+from commands.polls.models import CallerVote, PollDetails
 from commands.polls.views import labels
 from storage.polls.alternates import Recusal
 from storage.polls.ballots import RollMember
-from storage.polls.states import OffReason
+from storage.polls.states import ExclusionReason
 
 # Poll details
 
 
-def own_place(own: OwnVote) -> LazyText | None:
+def format_caller_voting_status(caller_vote: CallerVote) -> LazyText | None:
     """Describe the caller's recusal, alternate or role as an alternate. Return None if there is none."""
-    if own.recused and own.instead:
-        return Text("You gave up your vote on this. {name} votes for you.", name=own.instead)
-    if own.recused:
+    if caller_vote.is_recused and caller_vote.alternate_name:
+        return Text("You gave up your vote on this. {name} votes for you.", name=caller_vote.alternate_name)
+    if caller_vote.is_recused:
         return Text("You gave up your vote on this.")
-    if own.instead:
-        return Text("You are away, so {name} votes for you. You can still vote.", name=own.instead)
-    return Text("You vote for {name}.", name=own.stands_for) if own.stands_for else None
+    if caller_vote.alternate_name:
+        return Text(
+            "You are away, so {name} votes for you. You can still vote.", name=caller_vote.alternate_name
+        )
+    return Text("You vote for {name}.", name=caller_vote.alternate_for) if caller_vote.alternate_for else None
 
 
-def summary(details: PollDetails) -> Iterable[Block]:
+def render_conflict_summary(details: PollDetails) -> Iterable[Block]:
     """Render a public paragraph on recusals, departures, declared interests and reassignments."""
     sentences: list[LazyText] = []
-    if n := details.recused:
+    if n := details.recusal_count:
         sentences.append(Plural("{n} person gave up their vote.", "{n} people gave up their vote.", n=n))
-    if n := details.left:
+    if n := details.departure_count:
         sentences.append(Plural("{n} member left during the vote.", "{n} members left during the vote.", n=n))
-    if n := details.declared:
+    if n := details.interest_count:
         sentences.append(Plural("{n} person declared an interest.", "{n} people declared an interest.", n=n))
-    for giver, taker in details.handed:
+    for giver, taker in details.reassignments:
         sentences.append(Text("{giver} handed it over to {taker}.", giver=giver, taker=taker))
     if sentences:
         yield Paragraph(labels.join_sentences(*sentences))
@@ -44,39 +46,42 @@ def summary(details: PollDetails) -> Iterable[Block]:
 # Voter roll
 
 
-def name_with_notes(person: RollMember, stands_for: str, interested: bool) -> LazyText:
+def format_voter_name(voter: RollMember, alternate_for: str, has_interest: bool) -> LazyText:
     """Format a name on the voter roll, with notes such as "away" or "declared an interest".
 
     `alternate_for` is the name of the member for whom they vote, or "".
     """
     notes: list[LazyText] = []
-    if person.off == OffReason.RECUSED:
+    if voter.exclusion == ExclusionReason.RECUSED:
         notes.append(Text("gave up the vote"))
-    elif person.off in (OffReason.GONE, OffReason.LEFT):
+    elif voter.exclusion in (ExclusionReason.GONE, ExclusionReason.LEFT):
         notes.append(Text("left the channel"))
-    elif not person.available:
+    elif not voter.available:
         notes.append(Text("away"))
-    if stands_for:
-        notes.append(Text("for {name}", name=stands_for))
-    if interested:
+    if alternate_for:
+        notes.append(Text("for {name}", name=alternate_for))
+    if has_interest:
         notes.append(Text("declared an interest"))
-    name = verbatim(person.name)
+    name = verbatim_text(voter.name)
     return Text("{name} ({notes})", name=name, notes=join_and(*notes)) if notes else name
 
 
-def recusals(recused: Sequence[Recusal]) -> Iterable[Block]:
+def render_recusals(recusal_list: Sequence[Recusal]) -> Iterable[Block]:
     """Render the name and reason of each member who has recused themselves."""
-    if recused:
+    if recusal_list:
         yield Paragraph(Text("Who gave up their vote, and why:"))
         yield FieldList(
-            tuple((verbatim(recusal.name), verbatim(recusal.reason or "–")) for recusal in recused)
+            tuple(
+                (verbatim_text(recusal.name), verbatim_text(recusal.reason or "–"))
+                for recusal in recusal_list
+            )
         )
 
 
 # Replies
 
 
-def recused(*, objection: LazyText | None, alternate: str) -> tuple[Block, ...]:
+def render_recusal_confirmation(*, objection: LazyText | None, alternate: str) -> tuple[Block, ...]:
     """Render the reply to a member who has recused themselves.
 
     It does not reveal whether they had voted, because replies are stored.
@@ -89,6 +94,6 @@ def recused(*, objection: LazyText | None, alternate: str) -> tuple[Block, ...]:
     return tuple(map(Paragraph, sentences))
 
 
-def handed_over(question: str, name: str) -> tuple[Block, ...]:
+def render_poll_reassigned(question: str, name: str) -> tuple[Block, ...]:
     """Render the confirmation that a poll was reassigned to the named member."""
-    return (StatusLine(Text("Handed over to {name}:", name=name), verbatim(question)),)
+    return (StatusLine(Text("Handed over to {name}:", name=name), verbatim_text(question)),)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from bot.i18n import LazyText, Text, verbatim
-from bot.i18n.input_words import meanings
+from bot.i18n import LazyText, Text, verbatim_text
+from bot.i18n.input_words import get_folded_translations
 from bot.rendering.role_labels import capitalize_first
 
-_OUTCOMES: Mapping[str, Text] = {
+_LEVEL_NAMES: Mapping[str, Text] = {
     "consensus": Text("Consensus"),
     "rough consensus": Text("Rough consensus"),
     "no rough consensus": Text("No rough consensus"),
@@ -25,12 +25,12 @@ _OUTCOMES: Mapping[str, Text] = {
 }
 
 
-def outcome_name(outcome: str) -> LazyText:
+def format_consensus_level(outcome: str) -> LazyText:
     """Return the localisable name of a consensus level, or a custom level as the charter spells it."""
-    return _OUTCOMES.get(outcome) or verbatim(capitalize_first(outcome))
+    return _LEVEL_NAMES.get(outcome) or verbatim_text(capitalize_first(outcome))
 
 
-def called(outcome: str) -> frozenset[str]:
+def get_level_translations(outcome: str) -> frozenset[str]:
     """Return a level's lower-case names in all supported languages. The set is empty for a custom level."""
-    name = _OUTCOMES.get(outcome)
-    return meanings(name.source) if name else frozenset()
+    name = _LEVEL_NAMES.get(outcome)
+    return get_folded_translations(name.source) if name else frozenset()

@@ -17,53 +17,55 @@ from bot.blocks import (
     StatusLine,
     Tone,
 )
-from bot.framework.buttons import form, make_command_menu, make_inverse_buttons
+from bot.framework.buttons import make_command_menu, make_form_link, make_inverse_buttons
 from bot.framework.feature import RelatedDetails
-from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, verbatim
+from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, Text, verbatim_text
 from bot.models.members import Group
 from bot.rendering.phrases import end_sentence, join_lines, name_or_erased
 from commands.polls.models import PollDetails
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.views import elections, labels, open_letter
-from commands.polls.views.details import labelled
+from commands.polls.views.details import list_background_fields
 from commands.polls.views.labels import make_poll_button
-from commands.polls.views.translations import in_each_language
-from storage.objections.comments import Heard
+from commands.polls.views.translations import render_translations
+from storage.objections.comments import CommentCounts
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 
 
-def card(details: PollDetails, page: str) -> tuple[Block, ...]:
+def render_consultation_card(details: PollDetails, page_url: str) -> tuple[Block, ...]:
     """Render the card of a public consultation. `page_url` is its web page, or "" if it has none."""
-    poll, comment_counts = details.poll, details.heard
+    poll, comment_counts = details.poll, details.comment_counts
     read_buttons = (
         (make_poll_button(poll, Text("Read comments"), "objection list"),)
         if comment_counts and comment_counts.comments
         else ()
     )
     buttons = ButtonRow(
-        (*_ways_to_answer(poll), *read_buttons, make_poll_button(poll, Text("Details"), "poll show"))
+        (*_make_response_buttons(poll), *read_buttons, make_poll_button(poll, Text("Details"), "poll show"))
     )
-    heading = Heading(verbatim(poll.question))
+    heading = Heading(verbatim_text(poll.question))
     footer_sentences = (
-        *((Text("On the web: {page}.", page=page),) if page else ()),
-        labels.asked_by(details.opener),
+        *((Text("On the web: {page}.", page=page_url),) if page_url else ()),
+        labels.format_proposer(details.proposer_name),
     )
     if poll.state != PollStatus.OPEN:
         return (
             heading,
-            *_standing(details),
+            *_render_status(details),
             buttons,
-            Footnote(labels.join_sentences(*footer_sentences), poll.short),
+            Footnote(labels.join_sentences(*footer_sentences), poll.short_id),
         )
-    footer = Footnote(labels.join_sentences(_until(details), *footer_sentences), poll.short, Tone.OPEN)
-    return heading, Paragraph(_invites(details)), buttons, footer
+    footer = Footnote(
+        labels.join_sentences(_format_deadline(details), *footer_sentences), poll.short_id, Tone.OPEN
+    )
+    return heading, Paragraph(_format_invitation(details)), buttons, footer
 
 
-def notification(poll: Poll) -> LazyText:
+def format_consultation_notification(poll: Poll) -> LazyText:
     """Format the push notification that invites comments, signatures or nominations."""
-    if poll.method == VotingMethod.NAMES:
-        return elections.notification(poll)
+    if poll.method == VotingMethod.NOMINATIONS:
+        return elections.format_nomination_notification(poll)
     question, closes = end_sentence(poll.question), RelativeTime(poll.closes_at)
     if _is_letter(poll):
         return Text("{question} Sign by {closes}.", question=question, closes=closes)
@@ -74,53 +76,54 @@ def _is_letter(poll: Poll) -> bool:
     return poll.method == VotingMethod.SIGNATURES
 
 
-def _ways_to_answer(poll: Poll) -> tuple[Button, ...]:
+def _make_response_buttons(poll: Poll) -> tuple[Button, ...]:
     if poll.state != PollStatus.OPEN:
         return ()
-    if poll.method == VotingMethod.NAMES:
-        return (elections.stand_button(poll),)
+    if poll.method == VotingMethod.NOMINATIONS:
+        return (elections.make_nominate_button(poll),)
     if _is_letter(poll):
-        return (open_letter.sign_button(poll),)
+        return (open_letter.make_sign_button(poll),)
     return (make_poll_button(poll, Text("Comment"), "objection raise", kind="comment"),)
 
 
-def _standing(details: PollDetails) -> Iterable[Block]:
+def _render_status(details: PollDetails) -> Iterable[Block]:
     """Render the outcome, the opening time, or the deadline with the responses so far."""
     poll = details.poll
     if details.outcome is not None:
-        yield details.outcome.line
+        yield details.outcome.status_line
     elif poll.state == PollStatus.SCHEDULED:
-        yield StatusLine(None, _planned(poll), Tone.OPEN)
+        yield StatusLine(None, _format_opening_time(poll), Tone.OPEN)
     else:
-        yield StatusLine(None, join_lines(_invites(details), _until(details)), Tone.OPEN)
+        yield StatusLine(None, join_lines(_format_invitation(details), _format_deadline(details)), Tone.OPEN)
 
 
-def _invites(details: PollDetails) -> LazyText:
+def _format_invitation(details: PollDetails) -> LazyText:
     poll = details.poll
-    if poll.method == VotingMethod.NAMES:
-        return elections.who_stands(details.candidates)
+    if poll.method == VotingMethod.NOMINATIONS:
+        return elections.format_candidates(details.candidates)
     invitation = Text("Everybody can sign.") if _is_letter(poll) else Text("Everybody can comment.")
     return Text("{everybody} You need not join.", everybody=Bold(invitation))
 
 
-def _until(details: PollDetails) -> LazyText:
+def _format_deadline(details: PollDetails) -> LazyText:
     return labels.join_sentences(
-        Text("Closes {closes}.", closes=RelativeTime(details.poll.closes_at)), *_counted(details)
+        Text("Closes {closes}.", closes=RelativeTime(details.poll.closes_at)),
+        *_format_response_count(details),
     )
 
 
-def _planned(poll: Poll) -> LazyText:
+def _format_opening_time(poll: Poll) -> LazyText:
     if _is_letter(poll):
         return Text("Everybody can sign from {opens}.", opens=ShortDateTime(poll.opens_at))
     return Text("Everybody can comment from {opens}.", opens=ShortDateTime(poll.opens_at))
 
 
-def _counted(details: PollDetails) -> tuple[LazyText, ...]:
-    comment_counts = details.heard
-    if details.poll.method == VotingMethod.NAMES:
-        return (elections.THEN,)
-    if details.signed is not None:
-        return (open_letter.how_many(details.signed),)
+def _format_response_count(details: PollDetails) -> tuple[LazyText, ...]:
+    comment_counts = details.comment_counts
+    if details.poll.method == VotingMethod.NOMINATIONS:
+        return (elections.VOTE_FOLLOWS_NOTICE,)
+    if details.signature_counts is not None:
+        return (open_letter.format_signature_count(details.signature_counts),)
     if comment_counts is None or not comment_counts.comments:
         return ()
     return (
@@ -133,12 +136,12 @@ def _counted(details: PollDetails) -> tuple[LazyText, ...]:
     )
 
 
-def shown(
+def render_consultation_details(
     details: PollDetails,
-    parts: Iterable[Poll],
+    items: Iterable[Poll],
     signatories: Iterable[Block],
-    within: RelatedDetails,
-    manage: Sequence[Button],
+    related: RelatedDetails,
+    manage_buttons: Sequence[Button],
     group: Group | None = None,
 ) -> tuple[Block, ...]:
     """Render the details of a public consultation.
@@ -152,59 +155,65 @@ def shown(
         group: The group, when rendering a web page. Each item then links to a comment form.
     """
     poll = details.poll
-    blocks: list[Block] = [Heading(verbatim(poll.question)), *_standing(details)]
-    if details.outcome and details.outcome.why:
-        blocks.append(details.outcome.why)
+    blocks: list[Block] = [Heading(verbatim_text(poll.question)), *_render_status(details)]
+    if details.outcome and details.outcome.rationale:
+        blocks.append(details.outcome.rationale)
     closed_rows = (
-        ((Text("Closed"), Text("{at}", at=ShortDateTime(poll.closes_at))),) if details.is_over else ()
+        ((Text("Closed"), Text("{at}", at=ShortDateTime(poll.closes_at))),) if details.has_ended else ()
     )
     blocks.append(
-        FieldList(((Text("Asked by"), name_or_erased(details.opener)), *closed_rows, *labelled(poll)))
+        FieldList(
+            (
+                (Text("Asked by"), name_or_erased(details.proposer_name)),
+                *closed_rows,
+                *list_background_fields(poll),
+            )
+        )
     )
     if poll.text:
-        blocks.append(Quote(verbatim(poll.text)))
+        blocks.append(Quote(verbatim_text(poll.text)))
     if poll.translations:
-        blocks.append(in_each_language(poll, whole=group is not None))
-    blocks += (_part(item, group) for item in parts)
-    blocks += _opinions(details.heard) if details.heard else signatories
-    blocks += within.blocks
-    if within.buttons:
-        blocks.append(ButtonRow(within.buttons))
-    if manage:
-        blocks.append(make_command_menu(Text("Manage this call"), manage))
+        blocks.append(render_translations(poll, in_full=group is not None))
+    blocks += (_render_item(item, group) for item in items)
+    blocks += _render_positions(details.comment_counts) if details.comment_counts else signatories
+    blocks += related.blocks
+    if related.buttons:
+        blocks.append(ButtonRow(related.buttons))
+    if manage_buttons:
+        blocks.append(make_command_menu(Text("Manage this call"), manage_buttons))
     return tuple(blocks)
 
 
-def _part(part: Poll, group: Group | None) -> Paragraph:
-    title = Bold(Text("{number} {title}", number=part.part, title=part.question))
-    texts: list[LazyText] = [verbatim(part.text)] if part.text else []
+def _render_item(item: Poll, group: Group | None) -> Paragraph:
+    title = Bold(Text("{number} {title}", number=item.item_number, title=item.question))
+    texts: list[LazyText] = [verbatim_text(item.text)] if item.text else []
     if group is not None:
-        arguments = {"poll": part.short.partition(".")[0], "part": part.part, "kind": "comment"}
-        comment = form(Text("Comment"), group.address, "objection raise", **arguments)
+        arguments = {"poll": item.short_id.partition(".")[0], "part": item.item_number, "kind": "comment"}
+        comment = make_form_link(Text("Comment"), group.slug, "objection raise", **arguments)
         texts.append(Text("{comment}", comment=comment))
     return Paragraph(join_lines(Text("{title}", title=title), *texts))
 
 
-def _opinions(heard: Heard) -> Iterable[Block]:
+def _render_positions(comment_counts: CommentCounts) -> Iterable[Block]:
     """Render how many comments take each position, with a note that comments are not votes."""
-    if not heard.good + heard.changes + heard.not_good:
+    if not comment_counts.good + comment_counts.changes + comment_counts.not_good:
         return
     rows = (
-        (Text("Good as it is"), heard.good),
-        (Text("Good with changes"), heard.changes),
-        (Text("Not good"), heard.not_good),
+        (Text("Good as it is"), comment_counts.good),
+        (Text("Good with changes"), comment_counts.changes),
+        (Text("Not good"), comment_counts.not_good),
     )
     yield Breakdown((Text("comments"),), tuple((label, (number,)) for label, number in rows))
     yield Paragraph(Text("Comments are not votes."))
 
 
-def posted(poll: Poll) -> tuple[Block, ...]:
+def render_consultation_posted(poll: Poll) -> tuple[Block, ...]:
     """Render the confirmation for the member who opened a public consultation."""
     until: LazyText = Text("Everybody can comment until {closes}.", closes=ShortDateTime(poll.closes_at))
     if poll.state == PollStatus.SCHEDULED:
-        until = _planned(poll)
+        until = _format_opening_time(poll)
     elif _is_letter(poll):
         until = Text("Everybody can sign until {closes}.", closes=ShortDateTime(poll.closes_at))
     undo = make_inverse_buttons("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
     buttons = (*undo, make_poll_button(poll, Text("Edit"), "poll amend", window="yes"))
-    return StatusLine(Text("Posted:"), verbatim(poll.question)), Paragraph(until), ButtonRow(buttons)
+    return StatusLine(Text("Posted:"), verbatim_text(poll.question)), Paragraph(until), ButtonRow(buttons)

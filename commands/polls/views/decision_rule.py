@@ -8,25 +8,25 @@ from fractions import Fraction
 
 from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
 from bot.models.charter_values import MIN_VOTERS, QuorumRule, format_duration
-from commands.polls.rules.houses import HouseWay
+from commands.polls.rules.houses import HouseThreshold
 from commands.polls.rules.methods import OBJECT, VotingMethod
-from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod, roll_total, votes_needed
-from commands.polls.rules.quorum import Needed
-from commands.polls.rules.secrecy import how_many_joined
+from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod, count_quorum_votes, sum_roll
+from commands.polls.rules.quorum import DecisionQuorum
+from commands.polls.rules.secrecy import count_groups_to_merge
 from commands.polls.rules.thresholds import MAJORITY, Threshold, ThresholdBase
-from commands.polls.tally.debian import quorum_of
+from commands.polls.tally.debian import calculate_debian_quorum
 
-_COUNTING = {
+_TALLY_DESCRIPTIONS = {
     TallyMethod.IRV: Text("Instant run-off: the last answer drops out, until one has more than half."),
     TallyMethod.SCHULZE: Text("Schulze method: each answer is compared with each other one."),
 }
 
 
-def what_decides(rules: PollRules) -> list[LazyText]:
+def describe_decision_rule(rules: PollRules) -> list[LazyText]:
     """Describe the method, thresholds and affiliation cap in sentences, without the quorum."""
-    sentences = _method(rules)
-    if rules.group_threshold and not _each_group(rules):
-        share = threshold_words(rules.group_threshold)
+    sentences = _describe_method(rules)
+    if rules.group_threshold and not _is_double_majority(rules):
+        share = format_threshold_phrase(rules.group_threshold)
         sentences.append(Text("Needed in each stakeholder group, too: {share}.", share=share))
     if rules.least > 1:  # A minimum of one is already implied by “Somebody must agree.”
         sentences.append(
@@ -45,11 +45,11 @@ def what_decides(rules: PollRules) -> list[LazyText]:
     return sentences
 
 
-def abstaining(rules: PollRules) -> tuple[LazyText, ...]:
+def describe_abstentions(rules: PollRules) -> tuple[LazyText, ...]:
     """Describe how abstentions count in a yes/no vote. The result is empty where that does not apply."""
     if rules.method is not VotingMethod.VOTE or rules.threshold is None or rules.no_abstaining:
         return ()
-    match rules.threshold.of:
+    match rules.threshold.base:
         case ThresholdBase.VOTING:
             return (Text("Abstaining does not count."),)
         case ThresholdBase.CAST:
@@ -58,7 +58,7 @@ def abstaining(rules: PollRules) -> tuple[LazyText, ...]:
             return (Text("Abstaining or not voting counts as no."),)
 
 
-def participation(rules: PollRules, roll: Sequence[RollSize], deciding: int = 0) -> list[LazyText]:
+def describe_quorum(rules: PollRules, roll: Sequence[RollSize], effective_quorum: int = 0) -> list[LazyText]:
     """Describe the quorum rules as numbers of voters and stakeholder groups for a given roll.
 
     `effective_quorum` is the number of votes that a decision currently needs. It is higher than the nominal
@@ -72,11 +72,11 @@ def participation(rules: PollRules, roll: Sequence[RollSize], deciding: int = 0)
         sentences.append(
             Plural("At least {n} group must vote.", "At least {n} groups must vote.", n=min_groups)
         )
-    needed = max(votes_needed(rules.quorum, roll_total(roll).available), rules.turnout, deciding)
+    needed = max(count_quorum_votes(rules.quorum, sum_roll(roll).available), rules.turnout, effective_quorum)
     if needed > max(min_groups, 1):  # A quorum of one is not worth stating: nothing passes without a vote.
         sentences.append(Plural("At least {n} person must vote.", "At least {n} people must vote.", n=needed))
     if rules.counting is TallyMethod.DEBIAN:
-        debian_quorum = quorum_of(roll_total(roll).seats)
+        debian_quorum = calculate_debian_quorum(sum_roll(roll).seats)
         sentences.append(
             Plural(
                 "At least {n} person must prefer it to the last answer.",
@@ -90,23 +90,26 @@ def participation(rules: PollRules, roll: Sequence[RollSize], deciding: int = 0)
     return sentences
 
 
-def turnout_words(turnout: QuorumRule, method: str, number: Needed) -> LazyText:
+def format_quorum_rule(rule: QuorumRule, method: str, quorum: DecisionQuorum) -> LazyText:
     """Describe a charter's quorum rule, independently of any poll.
 
     `quorum` gives the numbers that result from the group's current size.
     """
-    if turnout.few and number.later == number.at_once:
-        return Plural("{n} member must vote.", "{n} members must vote.", n=turnout.few)
-    is_half = turnout.share == Fraction(1, 2)
+    if rule.reduced_quorum and quorum.reduced == quorum.initial:
+        return Plural("{n} member must vote.", "{n} members must vote.", n=rule.reduced_quorum)
+    is_half = rule.share == Fraction(1, 2)
     share = (
         Text("Half of the members must vote.")
         if is_half
-        else Text("{share} of the members must vote.", share=turnout.share)
+        else Text("{share} of the members must vote.", share=rule.share)
     )
-    if turnout.after is None:
+    if rule.reduced_after is None:
         return share
-    time, reduced_count = format_duration(turnout.after), turnout.few or max(MIN_VOTERS, number.later)
-    if number.later == 1 and not turnout.few and OBJECT in VotingMethod(method).traits.stops:
+    time, reduced_count = (
+        format_duration(rule.reduced_after),
+        rule.reduced_quorum or max(MIN_VOTERS, quorum.reduced),
+    )
+    if quorum.reduced == 1 and not rule.reduced_quorum and OBJECT in VotingMethod(method).traits.blocking:
         reduced: LazyText = Text("After {time}, one besides the person who asked is enough.", time=time)
     else:
         reduced = Plural(
@@ -115,32 +118,32 @@ def turnout_words(turnout: QuorumRule, method: str, number: Needed) -> LazyText:
     return Text("{said} {sentence}", said=share, sentence=reduced)
 
 
-def counted_as_one(rules: PollRules, roll: Sequence[RollSize]) -> tuple[LazyText, ...]:
+def describe_merged_stakeholders(rules: PollRules, roll: Sequence[RollSize]) -> tuple[LazyText, ...]:
     """Name the small stakeholder groups that share one threshold in a secret ballot, if there are any."""
     if not rules.secret or not rules.group_threshold:
         return ()
     sizes = sorted((size for size in roll if size.stakeholder and size.seats), key=lambda size: size.seats)
-    small = [size.stakeholder for size in sizes[: how_many_joined([size.seats for size in sizes])]]
-    return (counted_together(small),) if len(small) > 1 else ()
+    small = [size.stakeholder for size in sizes[: count_groups_to_merge([size.seats for size in sizes])]]
+    return (format_merged_notice(small),) if len(small) > 1 else ()
 
 
-def counted_together(groups: Iterable[str]) -> LazyText:
+def format_merged_notice(groups: Iterable[str]) -> LazyText:
     """Say that the given stakeholder groups are counted together to keep their votes secret."""
     names = join_and(*map(StakeholderName, groups))
     return Text("{groups} are counted together. Else one could guess how somebody voted.", groups=names)
 
 
-def _each_group(rules: PollRules) -> bool:
+def _is_double_majority(rules: PollRules) -> bool:
     """Return whether a majority is required both overall and in each stakeholder group."""
     return rules.method is VotingMethod.VOTE and rules.threshold == rules.group_threshold == MAJORITY
 
 
-def _method(rules: PollRules) -> list[LazyText]:
+def _describe_method(rules: PollRules) -> list[LazyText]:
     needed: list[LazyText] = []
     if rules.threshold:
-        needed.append(Text("Needed to pass: {share}.", share=threshold_words(rules.threshold)))
+        needed.append(Text("Needed to pass: {share}.", share=format_threshold_phrase(rules.threshold)))
     match rules.method:
-        case VotingMethod.VOTE if _each_group(rules):
+        case VotingMethod.VOTE if _is_double_majority(rules):
             return [Text("More yes than no, in total and in each stakeholder group that votes.")]
         case VotingMethod.VOTE if rules.threshold == MAJORITY:
             return [Text("More yes than no.")]
@@ -150,44 +153,44 @@ def _method(rules: PollRules) -> list[LazyText]:
             separately = Text(
                 "Each candidate is decided separately. A ballot that leaves a name out counts against it."
             )
-            return [separately, *_method(replace(rules, method=VotingMethod.VOTE, confirms=False))]
+            return [separately, *_describe_method(replace(rules, method=VotingMethod.VOTE, confirms=False))]
         case VotingMethod.CHOICE | VotingMethod.APPROVAL:
             return [Text("The answer with the most votes wins."), *needed]
         case VotingMethod.SCORE:
             return [Text("The answer with the most points wins.")]
         case VotingMethod.GRADIENTS:
             return [Text("1, 2, 3 and 6 support it, 4 abstains. One veto (8) blocks it."), *needed]
-        case VotingMethod.FIST:
+        case VotingMethod.FIST_TO_FIVE:
             return [Text("Everybody who votes must show 3 fingers or more."), *needed]
-        case VotingMethod.ROUGH:
+        case VotingMethod.ROUGH_CONSENSUS:
             return [Text("A facilitator looks at how objections were answered, and declares the outcome.")]
         case VotingMethod.HUM:
             return [Text("A hum decides nothing. A facilitator declares the outcome.")]
         case VotingMethod.HOUSES:
-            thresholds = _ways(rules.houses)
+            thresholds = _format_house_thresholds(rules.houses)
             return [Text("Each stakeholder group is a house. Needed to pass: {ways}.", ways=thresholds)]
         case VotingMethod.AVAILABILITY:
             return [Text("I suggest the time that suits most people, and fewest at night.")]
         case VotingMethod.RANKED:
-            return _ranked(rules)
+            return _describe_ranked_method(rules)
         case _ if rules.declared:
             determination = Text(
                 "A facilitator looks at how objections were answered, and declares the outcome."
             )
-            return [determination, *_silence(rules), *needed]
-        case _ if OBJECT in rules.method.traits.stops:
-            return [Text("One open objection blocks it."), *_silence(rules), *needed]
+            return [determination, *_describe_silence(rules), *needed]
+        case _ if OBJECT in rules.method.traits.blocking:
+            return [Text("One open objection blocks it."), *_describe_silence(rules), *needed]
         case _:
             raise AssertionError(rules.method)
 
 
-def _silence(rules: PollRules) -> tuple[LazyText, ...]:
-    if rules.assents:
+def _describe_silence(rules: PollRules) -> tuple[LazyText, ...]:
+    if rules.silence_is_assent:
         return (Text("Members who do not reply count as agreeing."),)
     return () if rules.threshold else (Text("Somebody must agree."),)
 
 
-def _ranked(rules: PollRules) -> list[LazyText]:
+def _describe_ranked_method(rules: PollRules) -> list[LazyText]:
     match rules.counting:
         case TallyMethod.DEBIAN:
             majority = (
@@ -205,45 +208,45 @@ def _ranked(rules: PollRules) -> list[LazyText]:
                 )
             ]
         case TallyMethod.IRV | TallyMethod.SCHULZE:
-            return [_COUNTING[rules.counting]]
+            return [_TALLY_DESCRIPTIONS[rules.counting]]
         case None:
             raise AssertionError(rules)
 
 
-def _ways(ways: Sequence[HouseWay]) -> LazyText:
+def _format_house_thresholds(thresholds: Sequence[HouseThreshold]) -> LazyText:
     """Format alternative thresholds: "more than 1/3 of each house, or more than 2/3 of one house"."""
-    text, *others = map(_way, ways)
+    text, *others = map(_format_house_threshold, thresholds)
     for other in others:
         text = Text("{way}, or {other}", way=text, other=other)
     return text
 
 
-def _way(way: HouseWay) -> LazyText:
-    if way.one.of is not ThresholdBase.ROLL:
-        return Text("{share}, in each house", share=threshold_words(way.one))
-    share = way.one.fraction
-    if way.each:
+def _format_house_threshold(threshold: HouseThreshold) -> LazyText:
+    if threshold.one_house.base is not ThresholdBase.ROLL:
+        return Text("{share}, in each house", share=format_threshold_phrase(threshold.one_house))
+    share = threshold.one_house.fraction
+    if threshold.is_uniform:
         strict_text = Text("more than {share} of each house", share=share)
-        return strict_text if way.one.strict else Text("{share} of each house", share=share)
+        return strict_text if threshold.one_house.strict else Text("{share} of each house", share=share)
     strict_text = Text("more than {share} of one house", share=share)
-    one_house = strict_text if way.one.strict else Text("{share} of one house", share=share)
+    one_house = strict_text if threshold.one_house.strict else Text("{share} of one house", share=share)
     return (
         one_house
-        if way.others is None
-        else Text("{parts}", parts=join_and(one_house, _of_the_other(way.others)))
+        if threshold.other_houses is None
+        else Text("{parts}", parts=join_and(one_house, _format_other_house(threshold.other_houses)))
     )
 
 
-def _of_the_other(threshold: Threshold) -> LazyText:
+def _format_other_house(threshold: Threshold) -> LazyText:
     share = threshold.fraction
     strict_text = Text("more than {share} of the other house", share=share)
     return strict_text if threshold.strict else Text("{share} of the other house", share=share)
 
 
-def threshold_words(threshold: Threshold) -> LazyText:
+def format_threshold_phrase(threshold: Threshold) -> LazyText:
     """Format a threshold as a phrase, such as "a majority" or "2/3 of all votes"."""
     share, strict, is_unanimous = threshold.fraction, threshold.strict, threshold.fraction == 1
-    match threshold.of:
+    match threshold.base:
         case ThresholdBase.VOTING if threshold == MAJORITY:
             return Text("a majority")
         case ThresholdBase.VOTING if is_unanimous:

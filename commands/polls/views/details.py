@@ -5,46 +5,61 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from bot.addresses import MessageRef
-from bot.blocks import Block, Breakdown, Button, ButtonRow, FieldList, Footnote, Heading, Paragraph, link
+from bot.blocks import (
+    Block,
+    Breakdown,
+    Button,
+    ButtonRow,
+    FieldList,
+    Footnote,
+    Heading,
+    Paragraph,
+    make_link_button,
+)
 from bot.framework.buttons import make_command_menu
 from bot.framework.feature import RelatedDetails
 from bot.framework.signature import get_signature
-from bot.i18n import Bold, LazyText, Plural, RelativeTime, StakeholderName, Text, verbatim
+from bot.i18n import Bold, LazyText, Plural, RelativeTime, StakeholderName, Text, verbatim_text
 from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import capitalize_first
 from commands.polls import commands
-from commands.polls.models import OwnVote, PollDetails
+from commands.polls.models import CallerVote, PollDetails
 from commands.polls.rules.methods import ABSTAIN, OBJECT, YES, BallotType, VotingMethod
-from commands.polls.rules.poll_rules import PollRules, roll_total
+from commands.polls.rules.poll_rules import PollRules, sum_roll
 from commands.polls.rules.results import PollResult
-from commands.polls.rules.secrecy import FEW
+from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES
 from commands.polls.views import conflicts, draws, edits, elections, labels
-from commands.polls.views.card import SEEN, by_stakeholder
-from commands.polls.views.confirmations import add_reason, take_back, vote_in_words
-from commands.polls.views.decision_rule import abstaining, counted_as_one, participation, what_decides
+from commands.polls.views.card import VISIBILITY_NOTICES, render_stakeholder_breakdown
+from commands.polls.views.confirmations import format_vote, make_add_reason_button, make_withdraw_vote_button
+from commands.polls.views.decision_rule import (
+    describe_abstentions,
+    describe_decision_rule,
+    describe_merged_stakeholders,
+    describe_quorum,
+)
 from commands.polls.views.labels import make_poll_button
-from commands.polls.views.translations import in_each_language
+from commands.polls.views.translations import render_translations
 from storage.polls.ballots import NamedVote
 from storage.polls.polls import Poll, PollBase
-from storage.polls.states import PollStatus, Visibility
-from storage.polls.text_versions import Asked
+from storage.polls.states import PollStatus, VoteVisibility
+from storage.polls.text_versions import ExtraPollTexts
 
-MOST_GROUPS = 7
+MAX_TURNOUT_ROWS = 7
 """The most lines of turnout by stakeholder group. Any further groups share the last line."""
-CHECK_IN = Text("This is a check-in. It decides nothing.")
+CHECK_IN_NOTICE = Text("This is a check-in. It decides nothing.")
 
 
-def shown(
+def render_poll_details(
     details: PollDetails,
-    own: OwnVote,
-    within: RelatedDetails,
+    caller_vote: CallerVote,
+    related: RelatedDetails,
     *,
     reasons: Sequence[NamedVote] = (),
-    offered: Iterable[Button] = (),
-    manage: Sequence[Button] = (),
+    viewer_buttons: Iterable[Button] = (),
+    manage_buttons: Sequence[Button] = (),
     card: MessageRef | None = None,
-    again: PollBase | None = None,
-    parts: Sequence[Block] = (),
+    next_round: PollBase | None = None,
+    item_blocks: Sequence[Block] = (),
     reminders: Sequence[Block] = (),
 ) -> tuple[Block, ...]:
     """Render the details of a poll for one viewer.
@@ -61,105 +76,119 @@ def shown(
         item_blocks: The items of a multipart poll, or the buttons of one item.
         reminders: The delivery status of reminders, for coordinators.
     """
-    blocks: list[Block] = [Heading(verbatim(details.poll.question))]
+    blocks: list[Block] = [Heading(verbatim_text(details.poll.question))]
     if details.outcome is not None:
-        blocks += *details.outcome.blocks, *parts, *_over(details, own, within, reasons)
-    else:
-        blocks += *parts, *_open(details, own, within)
-    if again is not None:
-        blocks.append(
-            Paragraph(Text("This question comes again {opens}.", opens=RelativeTime(again.opens_at)))
+        blocks += (
+            *details.outcome.blocks,
+            *item_blocks,
+            *_render_ended_details(details, caller_vote, related, reasons),
         )
-    blocks += _small_print(details), *reminders
-    discuss = (link(Text("Discuss"), card),) if card else ()
-    buttons = (*offered, *discuss, *within.buttons)
+    else:
+        blocks += *item_blocks, *_render_open_details(details, caller_vote, related)
+    if next_round is not None:
+        blocks.append(
+            Paragraph(Text("This question comes again {opens}.", opens=RelativeTime(next_round.opens_at)))
+        )
+    blocks += _render_footer(details), *reminders
+    discuss = (make_link_button(Text("Discuss"), card),) if card else ()
+    buttons = (*viewer_buttons, *discuss, *related.buttons)
     if buttons:
         blocks.append(ButtonRow(buttons))
-    if menu_buttons := (*manage, *within.manage):
+    if menu_buttons := (*manage_buttons, *related.manage_buttons):
         blocks.append(make_command_menu(Text("Manage this poll"), menu_buttons))
     return tuple(blocks)
 
 
-def _titled(title: LazyText, *texts: LazyText) -> Paragraph:
+def _render_section(title: LazyText, *texts: LazyText) -> Paragraph:
     return Paragraph(join_lines(Text("{title}", title=Bold(title)), *texts))
 
 
 # Open polls
 
 
-def _open(details: PollDetails, own: OwnVote, within: RelatedDetails) -> Iterable[Block]:
+def _render_open_details(
+    details: PollDetails, caller_vote: CallerVote, related: RelatedDetails
+) -> Iterable[Block]:
     poll = details.poll
-    yield from your_vote(details, own)
-    yield from background(poll)
-    yield from edits.corrections(details.changes)
-    yield from within.blocks
-    rule = labels.join_sentences(*how_it_passes(details))
-    yield Paragraph(CHECK_IN) if poll.is_check_in else _titled(Text("How it passes"), rule)
+    yield from render_caller_vote(details, caller_vote)
+    yield from render_background(poll)
+    yield from edits.render_corrections(details.changes)
+    yield from related.blocks
+    rule = labels.join_sentences(*describe_poll_rules(details))
+    yield Paragraph(CHECK_IN_NOTICE) if poll.is_check_in else _render_section(Text("How it passes"), rule)
     if poll.state == PollStatus.SCHEDULED:
         yield Paragraph(Text("Voting opens {opens}.", opens=RelativeTime(poll.opens_at)))
         return
-    turnout_title = Text("Votes so far: {voted} of {seats}", voted=details.turnout, seats=details.seats)
-    yield _titled(turnout_title, *_turnout(details))
+    turnout_title = Text(
+        "Votes so far: {voted} of {seats}", voted=details.vote_count, seats=details.eligible_count
+    )
+    yield _render_section(turnout_title, *_format_stakeholder_turnout(details))
     if details.result is not None:  # With open visibility, the interim count is shown too.
-        yield from _counted(details)
-    yield from conflicts.summary(details)
+        yield from _render_count(details)
+    yield from conflicts.render_conflict_summary(details)
 
 
-def background(poll: Poll) -> Iterable[Block]:
+def render_background(poll: Poll) -> Iterable[Block]:
     """Render a poll's background text, its other descriptive fields and its translations."""
     if poll.text:
-        yield Paragraph(verbatim(poll.text))
-    if rows := labelled(poll):
+        yield Paragraph(verbatim_text(poll.text))
+    if rows := list_background_fields(poll):
         yield FieldList(rows)
     if poll.translations:
-        yield in_each_language(poll)
+        yield render_translations(poll)
 
 
-def labelled(poll: Poll) -> tuple[tuple[LazyText, LazyText], ...]:
+def list_background_fields(poll: Poll) -> tuple[tuple[LazyText, LazyText], ...]:
     """List a poll's filled-in descriptive fields, other than the background text, with their form labels."""
-    field_labels = {param.attribute: param.kind.label for param in get_signature(commands.Asked).params}
+    field_labels = {
+        param.attribute: param.type.label for param in get_signature(commands.PollTextCommand).params
+    }
     values = (
-        (field_labels[name], value) for name, value in Asked.of(poll).items() if value and name != "text"
+        (field_labels[name], value)
+        for name, value in ExtraPollTexts.extract(poll).items()
+        if value and name != "text"
     )
-    return tuple((label, verbatim(value)) for label, value in values if label)
+    return tuple((label, verbatim_text(value)) for label, value in values if label)
 
 
-def your_vote(details: PollDetails, own: OwnVote) -> Iterable[Block]:
+def render_caller_vote(details: PollDetails, caller_vote: CallerVote) -> Iterable[Block]:
     """Render the caller's voting status and, where it may be shown, their vote."""
     poll = details.poll
-    if voting_status := conflicts.own_place(own):
+    if voting_status := conflicts.format_caller_voting_status(caller_vote):
         yield Paragraph(voting_status)
-    if poll.place is None or poll.state == PollStatus.SCHEDULED:
+    if poll.voter is None or poll.state == PollStatus.SCHEDULED:
         return
-    is_objector = poll.place.number in details.raised.holders
-    if is_objector and (own.choice in (None, OBJECT) or poll.unconfirmed):
+    is_objector = poll.voter.number in details.objections.objectors
+    if is_objector and (caller_vote.choice in (None, OBJECT) or poll.has_outdated_vote):
         return  # The objection is shown further down, with its own buttons.
-    if own.choice is None:
+    if caller_vote.choice is None:
         yield Paragraph(Text("You have not voted yet."))
-    elif poll.unconfirmed:
+    elif poll.has_outdated_vote:
         yield Paragraph(
-            join_lines(Text("The question changed after you voted. Please vote again."), *own.changed)
+            join_lines(
+                Text("The question changed after you voted. Please vote again."), *caller_vote.edit_notices
+            )
         )
-    elif not poll.voted:
+    elif not poll.has_voted:
         yield Paragraph(Text("Some parts wait for your vote."))
-    elif poll.place.voted_secretly and not own.choice:
+    elif poll.voter.voted_secretly and not caller_vote.choice:
         yield Paragraph(Text("Your secret vote is counted."))
-    elif not own.choice:
+    elif not caller_vote.choice:
         text = Text(
             "A vote is counted for you. It is shown only after the poll closes,"
             " because a coordinator set up your access. You can vote again to replace it."
         )
         yield Paragraph(text)
-    elif own.choice != OBJECT:
-        vote, reason = Bold(vote_in_words(poll, own.choice)), poll.place.reason
+    elif caller_vote.choice != OBJECT:
+        vote, reason = Bold(format_vote(poll, caller_vote.choice)), poll.voter.reason
         with_reason = Text("You voted {choice}: “{reason}”", choice=vote, reason=reason)
         yield Paragraph(with_reason if reason else Text("You voted {choice}.", choice=vote))
 
 
-def _turnout(details: PollDetails) -> list[LazyText]:
+def _format_stakeholder_turnout(details: PollDetails) -> list[LazyText]:
     groups = [size for size in details.roll if size.stakeholder and size.seats]
-    listed_groups = groups if len(groups) <= MOST_GROUPS else groups[: MOST_GROUPS - 1]
-    voted = [details.voted.get(size.stakeholder, 0) for size in groups]
+    listed_groups = groups if len(groups) <= MAX_TURNOUT_ROWS else groups[: MAX_TURNOUT_ROWS - 1]
+    voted = [details.votes_by_stakeholder.get(size.stakeholder, 0) for size in groups]
     rows: list[LazyText] = [
         Text(
             "{group} {voted} of {seats}",
@@ -170,55 +199,57 @@ def _turnout(details: PollDetails) -> list[LazyText]:
         for size, number in zip(listed_groups, voted, strict=False)
     ]
     if rest := groups[len(listed_groups) :]:
-        numbers = {"n": len(rest), "voted": sum(voted[len(listed_groups) :]), "seats": roll_total(rest).seats}
+        numbers = {"n": len(rest), "voted": sum(voted[len(listed_groups) :]), "seats": sum_roll(rest).seats}
         rows.append(Text("{n} more groups: {voted} of {seats}", **numbers))
     return rows
 
 
-def how_it_passes(details: PollDetails) -> list[LazyText]:
+def describe_poll_rules(details: PollDetails) -> list[LazyText]:
     """Describe a poll's decision rule, quorum and treatment of abstentions, with the numbers for its roll."""
     rules = details.rules
-    rule, quorum = what_is_asked(details)
-    return [*rule, *counted_as_one(rules, details.roll), *quorum, *abstaining(rules)]
+    rule, quorum = describe_rule_and_quorum(details)
+    return [*rule, *describe_merged_stakeholders(rules, details.roll), *quorum, *describe_abstentions(rules)]
 
 
-def what_is_asked(details: PollDetails) -> tuple[list[LazyText], list[LazyText]]:
+def describe_rule_and_quorum(details: PollDetails) -> tuple[list[LazyText], list[LazyText]]:
     """Return the sentences on the decision rule and those on the quorum. The quorum matches the card's."""
     if details.poll.is_check_in:
-        return [CHECK_IN], []
+        return [CHECK_IN_NOTICE], []
     rules, result = details.rules, details.result
-    effective_quorum = result.overall.turnout if details.is_over and result else details.needed
-    rule: list[LazyText] = [Text("The averages count.")] if details.poll.is_graded else what_decides(rules)
+    effective_quorum = result.overall.turnout if details.has_ended and result else details.votes_needed
+    rule: list[LazyText] = (
+        [Text("The averages count.")] if details.poll.is_scored else describe_decision_rule(rules)
+    )
     if (
-        details.poll.agreed_in
-        and not details.is_over
-        and (rules.declared or rules.method is VotingMethod.ROUGH)
+        details.poll.meeting_short_id
+        and not details.has_ended
+        and (rules.declared or rules.method is VotingMethod.ROUGH_CONSENSUS)
     ):
         rule = [*rule, Text("If nobody objects, it may be declared by itself.")]
-    return rule, participation(rules, details.roll, effective_quorum)
+    return rule, describe_quorum(rules, details.roll, effective_quorum)
 
 
 # Ended polls
 
 
-def _over(
-    details: PollDetails, own: OwnVote, within: RelatedDetails, reasons: Sequence[NamedVote]
+def _render_ended_details(
+    details: PollDetails, caller_vote: CallerVote, related: RelatedDetails, reasons: Sequence[NamedVote]
 ) -> Iterable[Block]:
     poll = details.poll
-    if voting_status := conflicts.own_place(own):
+    if voting_status := conflicts.format_caller_voting_status(caller_vote):
         yield Paragraph(voting_status)
-    yield from background(poll)
-    yield from edits.corrections(details.changes)
+    yield from render_background(poll)
+    yield from edits.render_corrections(details.changes)
     if details.result is not None:
-        yield from _counted(details)
+        yield from _render_count(details)
         # In a multipart poll, each item shows its own requirements.
-        if not (poll.parts or poll.is_check_in) and (
-            requirements := [*what_was_needed(details.rules, details.result)]
+        if not (poll.item_count or poll.is_check_in) and (
+            requirements := [*describe_requirements(details.rules, details.result)]
         ):
-            yield _titled(Text("What was needed"), labels.join_sentences(*requirements))
-        if poll.visibility == Visibility.SECRET and (turnout := _turnout(details)):
-            yield _titled(Text("Who voted"), *turnout)
-        yield from draws.notes(details)
+            yield _render_section(Text("What was needed"), labels.join_sentences(*requirements))
+        if poll.visibility == VoteVisibility.SECRET and (turnout := _format_stakeholder_turnout(details)):
+            yield _render_section(Text("Who voted"), *turnout)
+        yield from draws.render_tie_details(details)
     if reasons:
         quotes = (
             Text(
@@ -229,19 +260,19 @@ def _over(
             )
             for vote in reasons
         )
-        yield _titled(Text("Reasons"), *quotes)
-    yield from within.blocks
-    yield from conflicts.summary(details)
+        yield _render_section(Text("Reasons"), *quotes)
+    yield from related.blocks
+    yield from conflicts.render_conflict_summary(details)
 
 
-def what_was_needed(rules: PollRules, counted: PollResult) -> Iterator[LazyText]:
+def describe_requirements(rules: PollRules, result: PollResult) -> Iterator[LazyText]:
     """Yield a sentence for each quorum and threshold, with the actual and the required number."""
-    overall, threshold = counted.overall, rules.threshold
+    overall, threshold = result.overall, rules.threshold
     if needed := max(overall.quorum, overall.turnout):
         yield Plural(
             "{voted} voted, {n} was needed.", "{voted} voted, {n} were needed.", n=needed, voted=overall.voted
         )
-    groups = [row for row in counted.lines if row.stakeholder and (row.available or row.voted)]
+    groups = [row for row in result.lines if row.stakeholder and (row.available or row.voted)]
     if needed := min(rules.groups, len(groups)):
         yield Plural(
             "{voted} groups voted, {n} was needed.",
@@ -250,7 +281,7 @@ def what_was_needed(rules: PollRules, counted: PollResult) -> Iterator[LazyText]
             voted=sum(row.voted > 0 for row in groups),
         )
     if threshold and rules.method is VotingMethod.VOTE and not overall.withheld:
-        needed = max(rules.least, threshold.needed(overall.base(threshold.of)))
+        needed = max(rules.least, threshold.count_required_votes(overall.count_base(threshold.base)))
         yield Text("Yes: {yes}. Needed: {n}.", yes=overall.count(YES), n=needed)
     if thresholds_met := [row.enough for row in groups if row.enough is not None]:
         yield Plural(
@@ -261,42 +292,46 @@ def what_was_needed(rules: PollRules, counted: PollResult) -> Iterator[LazyText]
         )
 
 
-def _counted(details: PollDetails) -> Iterable[Block]:
+def _render_count(details: PollDetails) -> Iterable[Block]:
     """Render the votes by stakeholder group, or the total of each option."""
     result, options = details.result, details.poll.options
     assert result is not None, "votes that may be shown"
-    if result.method.traits.form is BallotType.MARKS:
-        yield from _marked(options, result)
+    if result.method.traits.ballot_type is BallotType.RATINGS:
+        yield from _render_ratings(options, result)
         return
-    if details.poll.people:
-        yield from elections.render_count(options, details.rules, result, elections.MAX_PAIRS_IN_CHAT)
-    if breakdown := by_stakeholder(details):
-        yield _titled(Text("By stakeholder group"))
+    if details.poll.participant_numbers:
+        yield from elections.render_election_count(
+            options, details.rules, result, elections.MAX_PAIRS_IN_CHAT
+        )
+    if breakdown := render_stakeholder_breakdown(details):
+        yield _render_section(Text("By stakeholder group"))
         yield from breakdown
 
 
-_LOUD = {1: Text("quiet"), 2: Text("medium"), 3: Text("loud")}
+_HUM_VOLUMES = {1: Text("quiet"), 2: Text("medium"), 3: Text("loud")}
 
 
-def _marked(options: Sequence[str], counted: PollResult) -> Iterable[Block]:
+def _render_ratings(options: Sequence[str], result: PollResult) -> Iterable[Block]:
     """Render the availability for each time, the volume of each hum, or the points of each option."""
-    counts = [(choice, n) for choice, n in counted.overall.counts if choice != ABSTAIN]
-    if counted.slots:
-        yield _titled(Text("Who can come"))
+    counts = [(choice, n) for choice, n in result.overall.counts if choice != ABSTAIN]
+    if result.slots:
+        yield _render_section(Text("Who can come"))
         rows = [
             (labels.format_choice(options, slot.option), (slot.yes, slot.maybe, slot.unsocial))
-            for slot in counted.slots
+            for slot in result.slots
         ]
         yield Breakdown((Text("can come", context="number"), Text("perhaps"), Text("at night")), tuple(rows))
-    elif counted.method is VotingMethod.HUM and counts:
-        yield _titled(Text("The hum"))
+    elif result.method is VotingMethod.HUM and counts:
+        yield _render_section(Text("The hum"))
         yield FieldList(
-            tuple((labels.format_choice(options, choice), _LOUD[volume]) for choice, volume in counts)
+            tuple((labels.format_choice(options, choice), _HUM_VOLUMES[volume]) for choice, volume in counts)
         )
-    elif counted.method is VotingMethod.HUM:
-        yield Paragraph(Text("A hum is shown from {n} votes on, else it could tell who hummed.", n=FEW))
-    elif counted.method is VotingMethod.SCORE and counts:
-        yield _titled(Text("Points"))
+    elif result.method is VotingMethod.HUM:
+        yield Paragraph(
+            Text("A hum is shown from {n} votes on, else it could tell who hummed.", n=MIN_ANONYMOUS_VOTES)
+        )
+    elif result.method is VotingMethod.SCORE and counts:
+        yield _render_section(Text("Points"))
         yield Breakdown(
             (Text("points"),), tuple((labels.format_choice(options, choice), (n,)) for choice, n in counts)
         )
@@ -305,53 +340,60 @@ def _marked(options: Sequence[str], counted: PollResult) -> Iterable[Block]:
 # Footer and buttons
 
 
-def _small_print(details: PollDetails) -> Footnote:
+def _render_footer(details: PollDetails) -> Footnote:
     poll, sentences = details.poll, list[LazyText]()
     if poll.state == PollStatus.WITHDRAWN:
         sentences.append(Text("Cancelled {at}.", at=poll.ended_at or poll.closes_at))
-    elif details.is_over:
+    elif details.has_ended:
         if details.result is not None:
-            sentences.append(Text("{voted} of {seats} voted.", voted=details.turnout, seats=details.seats))
+            sentences.append(
+                Text("{voted} of {seats} voted.", voted=details.vote_count, seats=details.eligible_count)
+            )
         sentences.append(Text("Closed {closed}.", closed=poll.ended_at or poll.closes_at))
     else:
-        sentences.append(Text("Opened by {name}.", name=details.opener))
-        sentences += Text("Closes {closes}.", closes=poll.closes_at), SEEN[Visibility(poll.visibility)]
-    if details.charter:
-        sentences.append(Text("Rules: version {n}.", n=details.charter))
-    if not details.is_over and poll.people:
+        sentences.append(Text("Opened by {name}.", name=details.proposer_name))
+        sentences += (
+            Text("Closes {closes}.", closes=poll.closes_at),
+            VISIBILITY_NOTICES[VoteVisibility(poll.visibility)],
+        )
+    if details.charter_version:
+        sentences.append(Text("Rules: version {n}.", n=details.charter_version))
+    if not details.has_ended and poll.participant_numbers:
         sentences.append(Text("The roll was fixed up to 14 days before voting began."))
-    elif not details.is_over and not details.is_forming:
+    elif not details.has_ended and not details.is_forming:
         sentences.append(Text("Only people who were members at the start can vote."))
     return Footnote(labels.join_sentences(*sentences))
 
 
-def buttons(details: PollDetails, *, named: bool, keeps_interests: bool, is_member: bool) -> Iterable[Button]:
+def make_viewer_buttons(
+    details: PollDetails, *, can_show_names: bool, tracks_interests: bool, is_member: bool
+) -> Iterable[Button]:
     """Yield the buttons for what a viewer can do with a poll, apart from voting and managing it."""
-    poll, roll_entry = details.poll, details.poll.place
+    poll, roll_entry = details.poll, details.poll.voter
     is_open, is_closed = poll.state == PollStatus.OPEN, poll.state == PollStatus.CLOSED
-    if is_open and roll_entry is not None and (poll.voted or roll_entry.choice is not None):
-        if poll.visibility != Visibility.SECRET and poll.voted and not roll_entry.reason:
-            yield add_reason(poll)
-        yield take_back(poll)
+    if is_open and roll_entry is not None and (poll.has_voted or roll_entry.choice is not None):
+        if poll.visibility != VoteVisibility.SECRET and poll.has_voted and not roll_entry.reason:
+            yield make_add_reason_button(poll)
+        yield make_withdraw_vote_button(poll)
     if is_closed and is_member:
         yield make_poll_button(poll, Text("Add action"), "action add")
     if is_closed and not poll.is_check_in:
         yield make_poll_button(poll, Text("Text for minutes"), "poll show", part="minutes")
     if is_member and is_open:
         yield make_poll_button(poll, Text("See voters"), "poll show", part="voters")
-    if is_member and named:
+    if is_member and can_show_names:
         yield make_poll_button(poll, Text("See votes"), "poll show", part="votes")
-    if is_member and is_closed and _has_file(details, named=named):
+    if is_member and is_closed and _can_export_ballots(details, can_show_names=can_show_names):
         yield make_poll_button(poll, Text("Votes as a file"), "poll show", part="file")
-    if (keeps_interests or poll.is_graded) and is_open and roll_entry is not None:
+    if (tracks_interests or poll.is_scored) and is_open and roll_entry is not None:
         yield make_poll_button(poll, Text("Declare interest"), "member declare")
 
 
-def _has_file(details: PollDetails, *, named: bool) -> bool:
+def _can_export_ballots(details: PollDetails, *, can_show_names: bool) -> bool:
     """Return whether the ballots can be exported for an independent recount."""
     if details.result is None or details.rules.cap or not details.result.overall.voted:
         return False
     is_exportable = (
-        details.rules.method in (VotingMethod.RANKED, VotingMethod.SCORE) and not details.poll.parts
+        details.rules.method in (VotingMethod.RANKED, VotingMethod.SCORE) and not details.poll.item_count
     )
-    return is_exportable and (named or bool(details.result.published))
+    return is_exportable and (can_show_names or bool(details.result.published))

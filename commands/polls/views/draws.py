@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from bot.blocks import Block, FieldList, Paragraph, StatusLine, make_button
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Code, LazyText, Text, join_and, verbatim
+from bot.i18n import Bold, Code, LazyText, Text, join_and, verbatim_text
 from bot.rendering import phrases
 from commands.polls.models import PollDetails
 from commands.polls.views import labels
 from storage.polls.ties import OpenTie, PollTie
 
 
-def to_break(tie: OpenTie, elsewhere: str) -> InboxItem:
+def make_tie_inbox_item(tie: OpenTie, other_group: str) -> InboxItem:
     """Build the inbox item that asks for a draw's sources of randomness, or for their values."""
     if tie.sources:
         text = Text("The draw waits for its numbers: {question}", question=Bold(tie.question))
@@ -20,38 +20,38 @@ def to_break(tie: OpenTie, elsewhere: str) -> InboxItem:
         text = Text("This ended in a tie: {question}", question=Bold(tie.question))
         label = Text("Break the tie")
     draw = make_button(label, "poll draw", tie.group_id, poll=tie.poll_key)
-    return InboxItem(phrases.with_group_name(elsewhere, text), (draw,), page=tie.poll)
+    return InboxItem(phrases.with_group_name(other_group, text), (draw,), page=tie.poll_short_id)
 
 
-def notes(details: PollDetails) -> tuple[Block, ...]:
+def render_tie_details(details: PollDetails) -> tuple[Block, ...]:
     """Render the next step for an unbroken tie, or everything that is needed to repeat its draw."""
     tie = details.tie
     if tie is None:
         return ()
-    if tie.taken:
-        return (FieldList(_made(details, tie)), Paragraph(_repeat(tie)))
+    if tie.drawn_order:
+        return (FieldList(_list_draw_fields(details, tie)), Paragraph(_format_repeat_instructions(tie)))
     if tie.sources:
-        return (FieldList(_announced(details, tie)), Paragraph(_THEN))
+        return (FieldList(_list_announcement_fields(details, tie)), Paragraph(_NEXT_STEP_NOTICE))
     return (Paragraph(Text("A facilitator can break the tie by a draw that everybody can check.")),)
 
 
-_THEN = Text(
+_NEXT_STEP_NOTICE = Text(
     "A facilitator enters their numbers when they are out. Then everybody can repeat the draw (RFC 3797)."
 )
 
 
-def draw_announced(details: PollDetails) -> tuple[Block, ...]:
+def render_draw_announcement(details: PollDetails) -> tuple[Block, ...]:
     """Render the announcement of a coming draw, for the channel and for the person who announced it."""
     tie = details.tie
     assert tie is not None, "a tie that is drawn"
-    status_line = StatusLine(Text("A draw will break the tie:"), verbatim(details.poll.question))
-    return status_line, FieldList(_announced(details, tie)), Paragraph(_THEN)
+    status_line = StatusLine(Text("A draw will break the tie:"), verbatim_text(details.poll.question))
+    return status_line, FieldList(_list_announcement_fields(details, tie)), Paragraph(_NEXT_STEP_NOTICE)
 
 
-def minutes(details: PollDetails) -> tuple[LazyText, ...]:
+def format_draw_for_minutes(details: PollDetails) -> tuple[LazyText, ...]:
     """Describe a completed draw for the minutes. The result is empty if there was none."""
     tie = details.tie
-    if tie is None or not tie.taken:
+    if tie is None or not tie.drawn_order:
         return ()
     return (
         Text(
@@ -59,38 +59,42 @@ def minutes(details: PollDetails) -> tuple[LazyText, ...]:
             " {order}.",
             sources=join_and(*tie.sources),
             values=join_and(*(Code(value) for value in tie.numbers)),
-            order=join_and(*(labels.format_choice(details.poll.options, choice) for choice in tie.taken)),
+            order=join_and(
+                *(labels.format_choice(details.poll.options, choice) for choice in tie.drawn_order)
+            ),
         ),
     )
 
 
-def _announced(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
+def _list_announcement_fields(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
     numbered = (
         Text("{n} {name}", n=number, name=labels.format_choice(details.poll.options, choice))
-        for number, choice in enumerate(tie.pool, 1)
+        for number, choice in enumerate(tie.options, 1)
     )
     rows: list[tuple[LazyText, LazyText]] = [
         (Text("Answers"), Text("{pool}", pool=join_and(*numbered))),
         (Text("Sources"), Text("{sources}", sources=join_and(*tie.sources))),
     ]
-    if tie.before:
-        rows.append((Text("In the place of"), Text("{sources}", sources=join_and(*tie.before))))
+    if tie.previous_sources:
+        rows.append((Text("In the place of"), Text("{sources}", sources=join_and(*tie.previous_sources))))
     return tuple(rows)
 
 
-def _made(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
-    drawn = join_and(*(labels.format_choice(details.poll.options, choice) for choice in tie.taken))
+def _list_draw_fields(details: PollDetails, tie: PollTie) -> tuple[tuple[LazyText, LazyText], ...]:
+    drawn = join_and(*(labels.format_choice(details.poll.options, choice) for choice in tie.drawn_order))
     return (
         (Text("Order drawn"), Text("{order}", order=drawn)),
-        *_announced(details, tie),
+        *_list_announcement_fields(details, tie),
         (Text("Their numbers"), Text("{values}", values=join_and(*tie.numbers))),
     )
 
 
-def _repeat(tie: PollTie) -> LazyText:
+def _format_repeat_instructions(tie: PollTie) -> LazyText:
     flags = " ".join(f'--source "{value}"' for value in tie.numbers)
     return Text(
         "Of two answers that tie, the one that was drawn first wins. To repeat the draw, write the answers into a file,"
         " one a line: {command}",
-        command=Code(Text("convenor draw --pool FILE {numbers} --pick {n}", numbers=flags, n=len(tie.pool))),
+        command=Code(
+            Text("convenor draw --pool FILE {numbers} --pick {n}", numbers=flags, n=len(tie.options))
+        ),
     )

@@ -9,26 +9,26 @@ from bot.blocks import Block, Paragraph, StatusLine
 from bot.i18n import LazyText, RelativeTime, ShortDay, Text, join_and
 from bot.i18n.catalog import get_native_name
 from bot.rendering.phrases import join_lines, name_or_erased
-from commands.polls.models import Edit
+from commands.polls.models import PollEdit
 from commands.polls.views.labels import join_sentences
-from storage.polls.polls import Change
-from storage.polls.states import ChangeKind
+from storage.polls.polls import PollChange
+from storage.polls.states import PollChangeKind
 
-_MOST: Final = 5
+_MAX_EDITS_SHOWN: Final = 5
 """The most edits that are described. The audit log has all of them."""
-_CHANGED: Final[Mapping[str, Text]] = {
+_FIELD_NOTICES: Final[Mapping[str, Text]] = {
     "options": Text("The answers changed."),
     "text": Text("The background changed."),
     "link": Text("The link changed."),
 }
 
 
-def _edits(changes: Iterable[Change]) -> list[tuple[Change, Edit]]:
-    return [(change, Edit.from_json(change.edit)) for change in changes if change.edit]
+def _parse_edits(changes: Iterable[PollChange]) -> list[tuple[PollChange, PollEdit]]:
+    return [(change, PollEdit.from_json(change.edit)) for change in changes if change.edit]
 
 
-def since_vote(
-    changes: Sequence[Change], seq: int, languages: Collection[str], *, counts: bool
+def format_edits_since(
+    changes: Sequence[PollChange], seq: int, languages: Collection[str], *, vote_counts: bool
 ) -> list[LazyText]:
     """Describe the edits that affect a voter who reads the given languages.
 
@@ -38,26 +38,28 @@ def since_vote(
         languages: The languages whose translations the voter reads.
         vote_counts: Whether their vote counts for the current text.
     """
-    recent = [(change, edit) for change, edit in _edits(changes) if change.seq >= seq]
+    recent = [(change, edit) for change, edit in _parse_edits(changes) if change.seq >= seq]
     recent = [(change, edit) for change, edit in recent if not edit.language or edit.language in languages]
-    correction_notices = [_correction(edit) for change, edit in recent if change.kind == ChangeKind.CORRECTED]
-    rewordings = [edit for change, edit in recent if change.kind != ChangeKind.CORRECTED]
-    if counts:
+    correction_notices = [
+        _format_correction(edit) for change, edit in recent if change.kind == PollChangeKind.CORRECTED
+    ]
+    rewordings = [edit for change, edit in recent if change.kind != PollChangeKind.CORRECTED]
+    if vote_counts:
         return [
             *((Text("The text that you answered is back."),) if rewordings else ()),
-            *correction_notices[-_MOST:],
+            *correction_notices[-_MAX_EDITS_SHOWN:],
         ]
     notices: dict[tuple[str, str], LazyText] = {}
     for edit in rewordings:
-        for key, sentence in _what_changed(edit):
+        for key, sentence in _describe_edit(edit):
             notices.setdefault(key, sentence)  # The earliest edit has the question that the voter read.
     return [
-        *[*notices.values()][:_MOST],
-        *correction_notices[-_MOST:],
+        *[*notices.values()][:_MAX_EDITS_SHOWN],
+        *correction_notices[-_MAX_EDITS_SHOWN:],
     ]  # Votes on other items may still count.
 
 
-def _what_changed(edit: Edit) -> Iterator[tuple[tuple[str, str], LazyText]]:
+def _describe_edit(edit: PollEdit) -> Iterator[tuple[tuple[str, str], LazyText]]:
     if edit.language:
         language = get_native_name(edit.language)
         yield (edit.part, edit.language), Text("The translation changed: {language}.", language=language)
@@ -66,10 +68,10 @@ def _what_changed(edit: Edit) -> Iterator[tuple[tuple[str, str], LazyText]]:
     else:
         for name, old_value in edit.was.items():
             old_question = Text("The question was: “{question}”", question=str(old_value))
-            yield ("", name), _CHANGED.get(name, old_question)
+            yield ("", name), _FIELD_NOTICES.get(name, old_question)
 
 
-def _correction(edit: Edit) -> LazyText:
+def _format_correction(edit: PollEdit) -> LazyText:
     if not edit.words:
         return Text("Small slips were corrected, such as capitals or punctuation.")
     words: list[LazyText] = [Text("“{was}” is now “{now}”", was=old, now=new) for old, new in edit.words]
@@ -77,11 +79,11 @@ def _correction(edit: Edit) -> LazyText:
     return join_sentences(Text("Part {part} changed.", part=edit.part), text) if edit.part else text
 
 
-def on_card(changes: Sequence[Change]) -> Iterator[Block]:
+def render_edit_notices(changes: Sequence[PollChange]) -> Iterator[Block]:
     """Render a card's notices of the last edit that invalidated votes and of the last correction."""
-    amended = [change for change in changes if change.kind == ChangeKind.AMENDED]
+    amended = [change for change in changes if change.kind == PollChangeKind.AMENDED]
     if amended:
-        edit, edited_at = Edit.from_json(amended[-1].edit), RelativeTime(amended[-1].at)
+        edit, edited_at = PollEdit.from_json(amended[-1].edit), RelativeTime(amended[-1].created_at)
         instruction = Text("Vote again if you voted before.")
         if edit.returns:
             instruction = Text("It is an earlier text, and its votes count again.")
@@ -91,21 +93,23 @@ def on_card(changes: Sequence[Change]) -> Iterator[Block]:
             )
         else:
             yield StatusLine(Text("The question changed {changed}.", changed=edited_at), instruction)
-    if corrected := [change for change in changes if change.kind == ChangeKind.CORRECTED]:
-        yield Paragraph(Text("Spelling corrected {day}. Votes were kept.", day=ShortDay(corrected[-1].at)))
+    if corrected := [change for change in changes if change.kind == PollChangeKind.CORRECTED]:
+        yield Paragraph(
+            Text("Spelling corrected {day}. Votes were kept.", day=ShortDay(corrected[-1].created_at))
+        )
 
 
-def corrections(changes: Sequence[Change]) -> Iterator[Block]:
+def render_corrections(changes: Sequence[PollChange]) -> Iterator[Block]:
     """Render who made which spelling corrections while keeping the votes, also after the poll has ended."""
     lines = [
         Text(
             "{day}, {name}: {correction}",
-            day=ShortDay(change.at),
+            day=ShortDay(change.created_at),
             name=name_or_erased(change.name),
-            correction=_correction(edit),
+            correction=_format_correction(edit),
         )
-        for change, edit in _edits(changes)
-        if change.kind == ChangeKind.CORRECTED
+        for change, edit in _parse_edits(changes)
+        if change.kind == PollChangeKind.CORRECTED
     ]
     if lines:
-        yield Paragraph(join_lines(*lines[-_MOST:], Text("Votes were kept.")))
+        yield Paragraph(join_lines(*lines[-_MAX_EDITS_SHOWN:], Text("Votes were kept.")))

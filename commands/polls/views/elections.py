@@ -15,36 +15,36 @@ from commands.polls.models import PollOutcome
 from commands.polls.rules.methods import ABSTAIN, NO, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.results import PollResult
-from commands.polls.rules.secrecy import FEW, can_show_count
+from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES, can_show_count
 from commands.polls.tally.elections import BallotSet
 from commands.polls.tally.outcomes import PairwiseResult
 from commands.polls.tally.round_views import render_pairs
 from commands.polls.views import labels
-from storage.elections import Candidate, CandidateStatus, Election, Limit
+from storage.elections import Candidate, CandidateStatus, Election, SeatLimitKind
 from storage.polls.polls import PollBase
 
-THEN = Text("Then members vote.")
-APPROVE_EACH = Text("Choose every candidate whom you approve. Leaving one out counts against them.")
+VOTE_FOLLOWS_NOTICE = Text("Then members vote.")
+APPROVE_EACH_NOTICE = Text("Choose every candidate whom you approve. Leaving one out counts against them.")
 MAX_PAIRS_IN_CHAT = 45
 """All pairs of ten candidates. The 300 pairs of a full ballot exceed what Discord shows."""
 NONE_OF_THEM = Text("None of them")
 
 
-def stand_button(poll: PollBase) -> Button:
+def make_nominate_button(poll: PollBase) -> Button:
     """Build the button that opens the form to stand as a candidate."""
     return labels.make_poll_button(poll, Text("Stand"), "election stand", window="yes")
 
 
-def who_stands(candidates: Sequence[Candidate]) -> LazyText:
+def format_candidates(candidates: Sequence[Candidate]) -> LazyText:
     """Format the number and names of the current candidates."""
-    names = [name_or_erased(candidate.name) for candidate in candidates if candidate.stands]
+    names = [name_or_erased(candidate.name) for candidate in candidates if candidate.is_standing]
     if not names:
         return Text("Nobody stands yet.")
     label = Plural("{n} person stands:", "{n} people stand:", n=len(names))
     return Text("{label} {names}", label=Bold(label), names=join_and(*names))
 
 
-def notification(poll: PollBase) -> LazyText:
+def format_nomination_notification(poll: PollBase) -> LazyText:
     """Format the push notification and email subject of a call for nominations."""
     return Text(
         "{question} Stand by {closes}.",
@@ -53,44 +53,48 @@ def notification(poll: PollBase) -> LazyText:
     )
 
 
-def withdrawn(candidates: Sequence[Candidate]) -> tuple[LazyText, ...]:
+def format_withdrawn_candidates(candidates: Sequence[Candidate]) -> tuple[LazyText, ...]:
     """Name the candidates who are on the ballot but can no longer be elected, if there are any."""
     names = [
         name_or_erased(candidate.name)
         for candidate in candidates
-        if candidate.option and not candidate.stands
+        if candidate.option and not candidate.is_standing
     ]
     return (Text("No longer standing: {names}.", names=join_and(*names)),) if names else ()
 
 
-def of_call(candidates: Sequence[Candidate]) -> PollOutcome:
+def make_nomination_outcome(candidates: Sequence[Candidate]) -> PollOutcome:
     """Build the outcome of a closed nomination period, which names the candidates on the ballot."""
     if names := [name_or_erased(candidate.name) for candidate in candidates if candidate.option]:
         label = Plural("{n} person stood:", "{n} people stood:", n=len(names))
         return PollOutcome(
-            Text("Closed"), Text("{label} {names}.", label=label, names=join_and(*names)), Tone.DONE
+            Text("Closed"), Text("{label} {names}.", label=label, names=join_and(*names)), Tone.SUCCESS
         )
     return PollOutcome(Text("Closed"), Text("No vote followed."))
 
 
-def of_vote(by_votes: PollOutcome, election: Election, candidates: Sequence[Candidate]) -> PollOutcome:
+def make_election_outcome(
+    vote_outcome: PollOutcome, election: Election, candidates: Sequence[Candidate]
+) -> PollOutcome:
     """Build the outcome that says who was elected, even if the ballot was a yes/no question.
 
     The vote's own outcome is returned unchanged if it adopted nothing.
     """
-    if not by_votes.adopted:
-        return by_votes
+    if not vote_outcome.adopted:
+        return vote_outcome
     elected = sorted(
-        (candidate for candidate in candidates if candidate.stage == CandidateStatus.ELECTED),
+        (candidate for candidate in candidates if candidate.status == CandidateStatus.ELECTED),
         key=lambda candidate: candidate.rank,
     )
     if not elected:
-        return PollOutcome(Text("Nobody was elected"), Text("The vote has ended."), Tone.NOT, adopted=False)
+        return PollOutcome(
+            Text("Nobody was elected"), Text("The vote has ended."), Tone.FAILURE, adopted=False
+        )
     sentences: list[LazyText] = [
-        Text("Role: {role}.", role=with_term(format_role(election.gives), election.until))
+        Text("Role: {role}.", role=with_term(format_role(election.awarded_role), election.term_ends_at))
     ]
     sentences += (_explain_limit(election, candidate) for candidate in candidates if candidate.passed_over)
-    if (vacant := election.places - len(elected)) > 0:
+    if (vacant := election.seats - len(elected)) > 0:
         sentences.append(Plural("{n} seat stays vacant.", "{n} seats stay vacant.", n=vacant))
     if outgoing := [name_or_erased(candidate.name) for candidate in candidates if candidate.term_ended]:
         sentences.append(
@@ -104,25 +108,27 @@ def of_vote(by_votes: PollOutcome, election: Election, candidates: Sequence[Cand
     label = Text(
         "Elected: {answers}", answers=join_and(*(name_or_erased(candidate.name) for candidate in elected))
     )
-    return replace(by_votes, word=label, text=labels.join_sentences(*sentences), stands_alone=True)
+    return replace(
+        vote_outcome, label=label, explanation=labels.join_sentences(*sentences), is_self_contained=True
+    )
 
 
 def _explain_limit(election: Election, candidate: Candidate) -> LazyText:
     name = name_or_erased(candidate.name)
-    if candidate.passed_over == Limit.AFFILIATION and candidate.organisation:
+    if candidate.passed_over == SeatLimitKind.AFFILIATION and candidate.organization:
         return Plural(
             "{name} was passed over: {organisation} has {n} seat.",
             "{name} was passed over: {organisation} has {n} seats.",
-            n=election.per_organisation,
+            n=election.affiliation_limit,
             name=name,
-            organisation=candidate.organisation,
+            organisation=candidate.organization,
         )
-    if candidate.passed_over == Limit.STAKEHOLDER_GROUP:
+    if candidate.passed_over == SeatLimitKind.STAKEHOLDER_GROUP:
         return Text("{name} was passed over: their stakeholder group has no seat left.", name=name)
     return Text("{name} was passed over because of a seat limit.", name=name)
 
 
-def render_count(
+def render_election_count(
     options: Sequence[str], rules: PollRules, result: PollResult, max_pairs: int | None = None
 ) -> Iterator[Block]:
     """Render the count of an election: yes and no, approvals, or the pairwise table.
@@ -134,7 +140,10 @@ def render_count(
         return
     if not can_show_count(rules, result):
         yield Paragraph(
-            Text("The count is not shown, because fewer than {n} secret ballots were cast.", n=FEW)
+            Text(
+                "The count is not shown, because fewer than {n} secret ballots were cast.",
+                n=MIN_ANONYMOUS_VOTES,
+            )
         )
     elif result.pairwise:
         pairs = list(starmap(PairwiseResult, result.pairwise))

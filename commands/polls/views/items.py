@@ -8,76 +8,76 @@ from bot.blocks import Block, Button, ButtonRow, Paragraph, make_select
 from bot.framework.form_limits import MAX_FIELDS
 from bot.i18n import Bold, Code, LazyText, Plural, ShortDateTime, Text, join_and
 from bot.rendering.phrases import join_lines
-from bot.rendering.truncation import truncate
+from bot.rendering.truncation import truncate_text
 from commands.polls.rules.ballots import list_choices
-from commands.polls.rules.item_lists import write_numbers
-from commands.polls.rules.methods import AGREE, LIVE, OBJECT, YES, VotingMethod
+from commands.polls.rules.item_lists import format_item_ranges
+from commands.polls.rules.methods import AGREE, CAN_LIVE_WITH, OBJECT, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules, load_rules
-from commands.polls.rules.scores import NONE, parse_scores
+from commands.polls.rules.scores import ALL_LOWEST, parse_scores
 from commands.polls.views import labels
 from commands.polls.views.labels import make_poll_button
 from storage.polls.polls import Poll, PollBase
 
-ON_PAGE = 20
+ITEMS_PER_PAGE = 20
 """The number of items in one reply."""
-NAMED = 8
+MAX_NAMED_ITEMS = 8
 """The most items that the card names. More are only counted."""
-LONGEST = 80
+MAX_LISTED_TITLE_LENGTH = 80
 """The most characters of an item's title that a list or menu shows."""
-_TO_ALL: Mapping[str, Text] = {
+_ALL_ITEMS_LABELS: Mapping[str, Text] = {
     YES: Text("Yes to all"),
     AGREE: Text("Agree to all"),
-    LIVE: Text("I can live with all"),
+    CAN_LIVE_WITH: Text("I can live with all"),
 }
 
 
-def how_many(poll: PollBase) -> LazyText:
+def format_item_count(poll: PollBase) -> LazyText:
     """Format the number of items in a poll as a sentence."""
-    return Plural("{n} part.", "{n} parts.", n=poll.parts)
+    return Plural("{n} part.", "{n} parts.", n=poll.item_count)
 
 
-def buttons(poll: PollBase) -> tuple[Button, ...]:
+def make_item_vote_buttons(poll: PollBase) -> tuple[Button, ...]:
     """Build a button that accepts all items, where the method has one, and a button that opens a form."""
     if poll.method == VotingMethod.SCORE:
-        return (labels.vote_button(poll, Text("Give points")),)
+        return (labels.make_vote_button(poll, Text("Give points")),)
     choices = list_choices(load_rules(poll.rules))
     all_items_buttons = tuple(
-        labels.vote_button(poll, _TO_ALL[choice], choice=choice)
+        labels.make_vote_button(poll, _ALL_ITEMS_LABELS[choice], choice=choice)
         for choice in choices[:1]
-        if choice in _TO_ALL
+        if choice in _ALL_ITEMS_LABELS
     )
-    return *all_items_buttons, object_button(poll) if OBJECT in choices else choose(poll)
+    return *all_items_buttons, make_object_button(poll) if OBJECT in choices else make_choose_button(poll)
 
 
-def choose(poll: PollBase) -> Button:
+def make_choose_button(poll: PollBase) -> Button:
     """Build the button that opens the form for voting item by item."""
-    return labels.vote_button(poll, Text("Choose"))
+    return labels.make_vote_button(poll, Text("Choose"))
 
 
-def object_button(poll: PollBase) -> Button:
+def make_object_button(poll: PollBase) -> Button:
     """Build the button that opens the form for objecting to one item."""
     return make_poll_button(poll, Text("Object to one"), "objection raise")
 
 
-def objected(against: Collection[str]) -> LazyText:
+def format_objected_items(item_numbers: Collection[str]) -> LazyText:
     """Name the items that have an objection, or count them if there are many."""
-    ordered = sorted(against, key=lambda number: [*map(int, number.split("."))])
-    named = join_and(*ordered) if len(ordered) <= NAMED else Text("{n} parts", n=len(ordered))
-    return Plural("Objection to {parts}.", "Objections to {parts}.", n=len(against), parts=named)
+    ordered = sorted(item_numbers, key=lambda number: [*map(int, number.split("."))])
+    named = join_and(*ordered) if len(ordered) <= MAX_NAMED_ITEMS else Text("{n} parts", n=len(ordered))
+    return Plural("Objection to {parts}.", "Objections to {parts}.", n=len(item_numbers), parts=named)
 
 
 # Replies to voters
 
 
-def answer(choice: str, *, first: bool = False) -> LazyText:
+def format_item_choice(choice: str, *, capitalize: bool = False) -> LazyText:
     """Format a choice on one item, such as "yes" or "4 points". Use `capitalize` at the start of a line."""
-    if choice != NONE and not choice.startswith("#"):
-        return labels.format_button_label((), choice) if first else labels.format_choice((), choice)
+    if choice != ALL_LOWEST and not choice.startswith("#"):
+        return labels.format_button_label((), choice) if capitalize else labels.format_choice((), choice)
     points = parse_scores(VotingMethod.SCORE, choice).get("#1", 0)
     return Plural("{n} point", "{n} points", n=points)
 
 
-def how_to_vote(rules: PollRules) -> LazyText:
+def format_item_voting_hint(rules: PollRules) -> LazyText:
     """Explain, with an example, how to type a vote on several items."""
     if rules.method is VotingMethod.SCORE:
         return Text("Write the points of each part: {example}.", example=Code("1=4, 2=5, 3=0"))
@@ -86,29 +86,39 @@ def how_to_vote(rules: PollRules) -> LazyText:
     return Text("Write an answer for all parts, or say which: {example}.", example=Code(example))
 
 
-def voted_on_all(whole: Poll, choice: str, given: int, of: int) -> tuple[Block, ...]:
+def render_bulk_vote(parent: Poll, choice: str, voted_count: int, item_count: int) -> tuple[Block, ...]:
     """Render the confirmation of one choice for all items.
 
     `voted_count` is the number of items that it applied to. The others keep the voter's earlier choice.
     """
-    until = Text("You can change it until {closes}.", closes=ShortDateTime(whole.closes_at))
-    others = Plural("What you said of {n} other stays.", "What you said of {n} others stays.", n=of - given)
-    if choice == AGREE and given == of:
-        confirmation = Text("You agree to all {n} parts.", n=of)
+    until = Text("You can change it until {closes}.", closes=ShortDateTime(parent.closes_at))
+    others = Plural(
+        "What you said of {n} other stays.", "What you said of {n} others stays.", n=item_count - voted_count
+    )
+    if choice == AGREE and voted_count == item_count:
+        confirmation = Text("You agree to all {n} parts.", n=item_count)
     elif choice == AGREE:
-        confirmation = Text("You agree to {n} parts. {others}", n=given, others=others)
-    elif given == of:
-        confirmation = Text("You voted {choice} on all {n} parts.", choice=Bold(answer(choice)), n=of)
+        confirmation = Text("You agree to {n} parts. {others}", n=voted_count, others=others)
+    elif voted_count == item_count:
+        confirmation = Text(
+            "You voted {choice} on all {n} parts.", choice=Bold(format_item_choice(choice)), n=item_count
+        )
     else:
-        vote = Bold(answer(choice))
-        confirmation = Text("You voted {choice} on {n} parts. {others}", choice=vote, n=given, others=others)
+        vote = Bold(format_item_choice(choice))
+        confirmation = Text(
+            "You voted {choice} on {n} parts. {others}", choice=vote, n=voted_count, others=others
+        )
     return Paragraph(
-        labels.join_sentences(confirmation, until, *labels.names_follow(whole, whole.voted))
-    ), ButtonRow(buttons(whole)[1:])
+        labels.join_sentences(confirmation, until, *labels.format_names_notice(parent, parent.has_voted))
+    ), ButtonRow(make_item_vote_buttons(parent)[1:])
 
 
-def voted_by_part(
-    whole: Poll, said: Mapping[str, str], waiting: Sequence[str], numbers: Sequence[str], apart: Sequence[str]
+def render_item_votes(
+    parent: Poll,
+    choices: Mapping[str, str],
+    pending: Sequence[str],
+    numbers: Sequence[str],
+    recused: Sequence[str],
 ) -> tuple[Block, ...]:
     """Render the confirmation of votes on individual items, and name the items that are still pending.
 
@@ -121,96 +131,109 @@ def voted_by_part(
     """
     by_choice: dict[str, list[str]] = {}
     for number in numbers:
-        if number in said:
-            by_choice.setdefault(said[number], []).append(number)
+        if number in choices:
+            by_choice.setdefault(choices[number], []).append(number)
     lines: list[LazyText] = [
         Text(
             "{choice}: {parts}",
-            choice=Bold(answer(choice, first=True)),
-            parts=join_and(*write_numbers(chosen, numbers)),
+            choice=Bold(format_item_choice(choice, capitalize=True)),
+            parts=join_and(*format_item_ranges(chosen, numbers)),
         )
         for choice, chosen in by_choice.items()
     ]
-    if apart:
-        lines.append(Text("You do not grade {parts}.", parts=join_and(*apart)))
-    visibility_notice = labels.names_follow(whole, whole.voted)
-    if not waiting or load_rules(whole.rules).assents:
-        lines.append(Text("You can change it until {closes}.", closes=ShortDateTime(whole.closes_at)))
-        return Paragraph(join_lines(*lines, *visibility_notice)), *_pages(whole, numbers)
-    pending_ranges = join_and(*write_numbers(waiting, numbers))
+    if recused:
+        lines.append(Text("You do not grade {parts}.", parts=join_and(*recused)))
+    visibility_notice = labels.format_names_notice(parent, parent.has_voted)
+    if not pending or load_rules(parent.rules).silence_is_assent:
+        lines.append(Text("You can change it until {closes}.", closes=ShortDateTime(parent.closes_at)))
+        return Paragraph(join_lines(*lines, *visibility_notice)), *_render_page_select(parent, numbers)
+    pending_ranges = join_and(*format_item_ranges(pending, numbers))
     lines.append(
         Plural(
             "{n} part waits for your vote: {parts}.",
             "{n} parts wait for your vote: {parts}.",
-            n=len(waiting),
+            n=len(pending),
             parts=pending_ranges,
         )
     )
-    if not whole.is_graded:
-        return Paragraph(join_lines(*lines, *visibility_notice)), ButtonRow(buttons(whole))
-    last = max((index for index, number in enumerate(numbers) if number in said), default=0)
-    next_number = next(number for number in (*numbers[last:], *numbers) if number in waiting)
-    next_button = labels.vote_button(
-        whole, Text("Next", context="page"), place=str(numbers.index(next_number) + 1)
+    if not parent.is_scored:
+        return Paragraph(join_lines(*lines, *visibility_notice)), ButtonRow(make_item_vote_buttons(parent))
+    last = max((index for index, number in enumerate(numbers) if number in choices), default=0)
+    next_number = next(number for number in (*numbers[last:], *numbers) if number in pending)
+    next_button = labels.make_vote_button(
+        parent, Text("Next", context="page"), place=str(numbers.index(next_number) + 1)
     )
     return (
         Paragraph(join_lines(*lines, *visibility_notice)),
         ButtonRow((next_button,)),
-        *_pages(whole, numbers),
+        *_render_page_select(parent, numbers),
     )
 
 
-def _pages(whole: Poll, numbers: Sequence[str]) -> tuple[Block, ...]:
+def _render_page_select(parent: Poll, numbers: Sequence[str]) -> tuple[Block, ...]:
     """Render a menu of item ranges, because a chat form has room for only a few scores."""
-    if not whole.is_graded or len(numbers) <= MAX_FIELDS:
+    if not parent.is_scored or len(numbers) <= MAX_FIELDS:
         return ()
     options = (
         (
-            Text("{parts}", parts=join_and(*write_numbers(numbers[start : start + MAX_FIELDS], numbers))),
+            Text(
+                "{parts}", parts=join_and(*format_item_ranges(numbers[start : start + MAX_FIELDS], numbers))
+            ),
             str(start + 1),
         )
         for start in range(0, len(numbers), MAX_FIELDS)
     )
     label = Text("Change points")
     return (
-        make_select(label, "poll vote", whole.group_id, "place", options, poll=whole.key, read=whole.digest),
+        make_select(
+            label, "poll vote", parent.group_id, "place", options, poll=parent.key, read=parent.digest
+        ),
     )
 
 
-def brief(whole: Poll) -> LazyText:
+def format_multipart_vote_summary(parent: Poll) -> LazyText:
     """Format the line that replaces a multipart poll in the daily message once the member has voted."""
-    return Text("You voted: {question}", question=whole.question)
+    return Text("You voted: {question}", question=parent.question)
 
 
-def take_back(whole: PollBase) -> Button:
+def make_withdraw_votes_button(parent: PollBase) -> Button:
     """Build a button that withdraws the caller's votes on all items."""
-    return make_poll_button(whole, Text("Take my votes back"), "poll vote", choice="-")
+    return make_poll_button(parent, Text("Take my votes back"), "poll vote", choice="-")
 
 
 # Item lists
 
 
-def listed(
-    whole: Poll, parts: Sequence[tuple[Poll, LazyText | None]], page: int, more: bool
+def render_item_page(
+    parent: Poll, items: Sequence[tuple[Poll, LazyText | None]], page: int, has_more: bool
 ) -> tuple[Block, ...]:
     """Render one page of items, each with its status if given, and a menu to show one of them."""
-    lines = join_lines(*(_line(item, state) for item, state in parts))
-    options = ((part_label(item), item.key) for item, _ in parts)
-    next_button = make_poll_button(whole, Text("More parts"), "poll show", part="parts", page=str(page + 1))
+    lines = join_lines(*(_format_item_line(item, state) for item, state in items))
+    options = ((format_item_label(item), item.key) for item, _ in items)
+    next_button = make_poll_button(parent, Text("More parts"), "poll show", part="parts", page=str(page + 1))
     return (
         Paragraph(lines),
-        make_select(Text("Show a part"), "poll show", whole.group_id, "poll", options),
-        *((ButtonRow((next_button,)),) if more else ()),
+        make_select(Text("Show a part"), "poll show", parent.group_id, "poll", options),
+        *((ButtonRow((next_button,)),) if has_more else ()),
     )
 
 
-def part_label(part: Poll) -> LazyText:
+def format_item_label(item: Poll) -> LazyText:
     """Format an item's number and truncated title."""
-    return Text("{part} {title}", part=part.part, title=truncate(part.question, LONGEST))
+    return Text(
+        "{part} {title}", part=item.item_number, title=truncate_text(item.question, MAX_LISTED_TITLE_LENGTH)
+    )
 
 
-def _line(part: Poll, state: LazyText | None) -> LazyText:
-    number = Bold(part.part)
+def _format_item_line(item: Poll, state: LazyText | None) -> LazyText:
+    number = Bold(item.item_number)
     if state is None:
-        return Text("{part} {title}", part=number, title=truncate(part.question, LONGEST))
-    return Text("{part} {title}: {state}", part=number, title=truncate(part.question, LONGEST), state=state)
+        return Text(
+            "{part} {title}", part=number, title=truncate_text(item.question, MAX_LISTED_TITLE_LENGTH)
+        )
+    return Text(
+        "{part} {title}: {state}",
+        part=number,
+        title=truncate_text(item.question, MAX_LISTED_TITLE_LENGTH),
+        state=state,
+    )

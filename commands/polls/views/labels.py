@@ -17,50 +17,60 @@ from bot.i18n import (
     Text,
     TextList,
     join_and,
-    verbatim,
+    verbatim_text,
 )
 from bot.i18n.translated import combine_translations
 from bot.rendering import phrases
-from commands.polls.rules.ballots import picks
-from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, LIVE, NEUTRAL, NO, OBJECT, YES, VotingMethod
-from commands.polls.rules.rankings import tiers_of
-from commands.polls.rules.scores import NONE
-from commands.polls.rules.time_slots import is_day, moment
+from commands.polls.rules.ballots import split_choice
+from commands.polls.rules.methods import (
+    ABSTAIN,
+    AGREE,
+    CAN_LIVE_WITH,
+    NEUTRAL_CHOICES,
+    NO,
+    OBJECT,
+    STAND_ASIDE,
+    YES,
+    VotingMethod,
+)
+from commands.polls.rules.rankings import parse_tiers
+from commands.polls.rules.scores import ALL_LOWEST
+from commands.polls.rules.time_slots import is_all_day_slot, parse_slot
 from storage.objections.objections import Objection
 from storage.polls.polls import PollBase
-from storage.polls.states import PollStatus, Visibility
+from storage.polls.states import PollStatus, VoteVisibility
 
-STATES = {
+STATUS_LABELS = {
     PollStatus.SCHEDULED: Text("not open yet"),
     PollStatus.OPEN: Text("open"),
     PollStatus.CLOSED: Text("closed"),
     PollStatus.WITHDRAWN: Text("withdrawn"),
 }
-METHODS = {
+METHOD_LABELS = {
     VotingMethod.VOTE: Text("yes or no"),
     VotingMethod.CHOICE: Text("one answer"),
     VotingMethod.APPROVAL: Text("several answers"),
     VotingMethod.CONSENT: Text("consent"),
     VotingMethod.GRADIENTS: Text("gradients of agreement"),
-    VotingMethod.FIST: Text("fist to five"),
-    VotingMethod.LAZY: Text("lazy consensus"),
-    VotingMethod.CALL: Text("call for consensus"),
-    VotingMethod.ROUGH: Text("rough consensus"),
+    VotingMethod.FIST_TO_FIVE: Text("fist to five"),
+    VotingMethod.LAZY_CONSENSUS: Text("lazy consensus"),
+    VotingMethod.CONSENSUS_CALL: Text("call for consensus"),
+    VotingMethod.ROUGH_CONSENSUS: Text("rough consensus"),
     VotingMethod.HUM: Text("hum"),
     VotingMethod.RANKED: Text("ranked vote"),
     VotingMethod.SCORE: Text("points"),
     VotingMethod.HOUSES: Text("vote by houses"),
     VotingMethod.AVAILABILITY: Text("meeting time"),
 }
-_CHOICES = {
+_CHOICE_LABELS = {
     YES: Text("yes"),
     NO: Text("no"),
     ABSTAIN: Text("abstain"),
     AGREE: Text("agree"),
-    ASIDE: Text("stand aside", context="vote"),
+    STAND_ASIDE: Text("stand aside", context="vote"),
     OBJECT: Text("object", context="vote"),
-    LIVE: Text("I can live with it"),
-    NONE: Text("none of them"),
+    CAN_LIVE_WITH: Text("I can live with it"),
+    ALL_LOWEST: Text("none of them"),
     "parts": Text("part by part"),
     "step-1": Text("1, whole-hearted endorsement"),
     "step-2": Text("2, agreement with a minor point of contention"),
@@ -77,9 +87,9 @@ _CHOICES = {
     "fist-4": Text("4 fingers"),
     "fist-5": Text("5 fingers, full support"),
 }
-_SPOKEN = frozenset((YES, NO, ABSTAIN, AGREE, ASIDE, OBJECT, LIVE))
+_LOCALIZED_CHOICES = frozenset((YES, NO, ABSTAIN, AGREE, STAND_ASIDE, OBJECT, CAN_LIVE_WITH))
 """The choices that can be typed in every supported language."""
-_MARKS = {
+_RATING_LABELS = {
     "none": Text("none", context="hum"),
     "soft": Text("soft"),
     "loud": Text("loud"),
@@ -87,18 +97,18 @@ _MARKS = {
     "maybe": Text("maybe"),
     "yes": Text("yes"),
 }
-_STAMP = r"\d{4}-\d\d-\d\d(T\d\d:\d\dZ)?"
-_ACTS = {
+_TIME_SLOT_PATTERN = r"\d{4}-\d\d-\d\d(T\d\d:\d\dZ)?"
+_BUTTON_LABELS = {
     YES: Text("Yes"),
     NO: Text("No"),
     ABSTAIN: Text("Abstain"),
     AGREE: Text("Agree"),
-    ASIDE: Text("Stand aside"),
+    STAND_ASIDE: Text("Stand aside"),
     OBJECT: Text("Object"),
-    LIVE: Text("I can live with it"),
+    CAN_LIVE_WITH: Text("I can live with it"),
 }
 
-NOT_ON_ROLL = Text(
+NOT_ON_ROLL_NOTICE = Text(
     "You are not on the roll. A vote about an office is for those who could vote 14 days before it began,"
     " with their own email address or chat account."
 )
@@ -114,100 +124,109 @@ def join_sentences(*sentences: LazyText) -> LazyText:
 
 def format_choice(options: Sequence[str], stored: str) -> LazyText:
     """Format a stored choice: a fixed choice, or one or more options with any ranks or ratings."""
-    chosen = [_single(options, choice) for choice in picks(stored)]
+    chosen = [_format_single_choice(options, choice) for choice in split_choice(stored)]
     return chosen[0] if len(chosen) == 1 else Text("{choices}", choices=join_and(*chosen))
 
 
 def format_button_label(options: Sequence[str], stored: str) -> LazyText:
     """Format a stored choice as a button label, such as "Abstain" instead of "abstain"."""
-    return _ACTS.get(stored) or format_choice(options, stored)
+    return _BUTTON_LABELS.get(stored) or format_choice(options, stored)
 
 
-def _single(options: Sequence[str], pick: str) -> LazyText:
-    if pick.startswith("step-") and options:
-        step = int(pick.removeprefix("step-"))
-        return Text("{step}, {label}", step=Code(str(step)), label=option(options[step - 1]))
-    if not pick.startswith("#"):
-        return _CHOICES[pick]
-    if ">" in pick or "=#" in pick:
-        return verbatim(combine_translations(lambda labels: _order(labels, pick), options))
-    number, separator, rating = pick[1:].partition("=")
-    option_text = option(options[int(number) - 1])
+def _format_single_choice(options: Sequence[str], choice: str) -> LazyText:
+    if choice.startswith("step-") and options:
+        step = int(choice.removeprefix("step-"))
+        return Text("{step}, {label}", step=Code(str(step)), label=format_option(options[step - 1]))
+    if not choice.startswith("#"):
+        return _CHOICE_LABELS[choice]
+    if ">" in choice or "=#" in choice:
+        return verbatim_text(combine_translations(lambda labels: _format_ranking(labels, choice), options))
+    number, separator, rating = choice[1:].partition("=")
+    option_text = format_option(options[int(number) - 1])
     if not separator or rating == YES:  # A suitable meeting time needs no rating after it.
         return option_text
-    return Text("{option} {mark}", option=option_text, mark=_MARKS.get(rating) or verbatim(rating))
+    return Text(
+        "{option} {mark}", option=option_text, mark=_RATING_LABELS.get(rating) or verbatim_text(rating)
+    )
 
 
-def mark(level: str) -> LazyText:
+def format_rating_label(level: str) -> LazyText:
     """Return the label of a hum or availability rating, such as "loud" or "maybe"."""
-    return _MARKS[level]
+    return _RATING_LABELS[level]
 
 
-def by_side(picks: Iterable[str], method: VotingMethod) -> list[str]:
+def sort_choices_by_side(choices: Iterable[str], method: VotingMethod) -> list[str]:
     """Sort choices in the order of a chart's bars and colours: in favour, against, neutral."""
-    return sorted(picks, key=lambda choice: (choice in NEUTRAL, choice not in method.traits.favour))
+    return sorted(
+        choices, key=lambda choice: (choice in NEUTRAL_CHOICES, choice not in method.traits.in_favor)
+    )
 
 
-def neutral(picks: Iterable[str]) -> int:
+def count_neutral_choices(choices: Iterable[str]) -> int:
     """Count the choices that are neither in favour nor against."""
-    return sum(choice in NEUTRAL for choice in picks)
+    return sum(choice in NEUTRAL_CHOICES for choice in choices)
 
 
-def names_follow(poll: PollBase, has_voted: bool) -> tuple[LazyText, ...]:
+def format_names_notice(poll: PollBase, has_voted: bool) -> tuple[LazyText, ...]:
     """Return the notice that names are shown after closing, for a member's first vote in such a poll.
 
     Cards do not mention this default, so voters are told while they can still withdraw the vote.
     """
-    is_needed = poll.visibility == Visibility.AFTER and not has_voted
+    is_needed = poll.visibility == VoteVisibility.AFTER and not has_voted
     return (Text("Names are shown after it closes."),) if is_needed else ()
 
 
-def asked_by(name: str) -> LazyText:
+def format_proposer(name: str) -> LazyText:
     """Format the sentence that names a poll's proposer."""
     return Text("From {name}.", context="question", name=name)
 
 
-def counted_words(options: Sequence[str], pick: str) -> LazyText:
+def format_count_label(options: Sequence[str], choice: str) -> LazyText:
     """Format the label that follows a number of votes: "yes", "abstained", "with 3 fingers"."""
-    if pick == ABSTAIN:
+    if choice == ABSTAIN:
         return Text("abstained", context="member")
-    scale, _, step = pick.rpartition("-")
+    scale, _, step = choice.rpartition("-")
     if scale == "step":
         return Text("at position {n}", n=int(step))
     if scale == "fist":
         return Plural("with {n} finger", "with {n} fingers", n=int(step))
-    return format_choice(options, pick)
+    return format_choice(options, choice)
 
 
-def _order(options: Sequence[str], pick: str) -> str:
-    return " > ".join(" = ".join(options[number] for number in tier) for tier in tiers_of(pick))
+def _format_ranking(options: Sequence[str], choice: str) -> str:
+    return " > ".join(" = ".join(options[number] for number in tier) for tier in parse_tiers(choice))
 
 
-def option(label: str) -> LazyText:
+def format_option(label: str) -> LazyText:
     """Format an option's label. A time slot is shown as a date, or as a time in the viewer's time zone."""
-    if not re.fullmatch(_STAMP, label):
-        return verbatim(label)
-    return Text("{at}", at=ShortDay(moment(label), "UTC") if is_day(label) else ShortDateTime(moment(label)))
+    if not re.fullmatch(_TIME_SLOT_PATTERN, label):
+        return verbatim_text(label)
+    return Text(
+        "{at}",
+        at=ShortDay(parse_slot(label), "UTC") if is_all_day_slot(label) else ShortDateTime(parse_slot(label)),
+    )
 
 
-def stakeholder(name: str) -> LazyText:
+def format_stakeholder(name: str) -> LazyText:
     """Format the name of a stakeholder group, or "no stakeholder group" if the name is empty."""
     return Text("{name}", name=StakeholderName(name)) if name else Text("no stakeholder group")
 
 
-def answers(options: Sequence[str], stored: Sequence[str]) -> TextList:
+def format_valid_inputs(options: Sequence[str], stored: Sequence[str]) -> TextList:
     """List what a voter can type for each of the given stored choices."""
     return join_and(*(_format_valid_input(options, choice) for choice in stored))
 
 
-def _format_valid_input(options: Sequence[str], pick: str) -> LazyText | Code:
-    if pick.startswith("#"):
-        return Text("{number} ({option})", number=Code(pick[1:]), option=_single(options, pick))
-    if pick in _SPOKEN:
-        return _CHOICES[pick]
-    if pick in _MARKS:
-        return _MARKS[pick]
-    return Code(pick.removeprefix("step-").removeprefix("fist-"))
+def _format_valid_input(options: Sequence[str], choice: str) -> LazyText | Code:
+    if choice.startswith("#"):
+        return Text(
+            "{number} ({option})", number=Code(choice[1:]), option=_format_single_choice(options, choice)
+        )
+    if choice in _LOCALIZED_CHOICES:
+        return _CHOICE_LABELS[choice]
+    if choice in _RATING_LABELS:
+        return _RATING_LABELS[choice]
+    return Code(choice.removeprefix("step-").removeprefix("fist-"))
 
 
 def make_poll_button(poll: PollBase, label: LazyText, path: str, **values: str) -> Button:
@@ -215,12 +234,12 @@ def make_poll_button(poll: PollBase, label: LazyText, path: str, **values: str) 
     return Button(label, path, (("group", str(poll.group_id)), ("poll", poll.key), *values.items()))
 
 
-def vote_button(poll: PollBase, label: LazyText, **values: str) -> Button:
+def make_vote_button(poll: PollBase, label: LazyText, **values: str) -> Button:
     """Build a vote button that is valid only for the poll's current texts."""
     return make_poll_button(poll, label, "poll vote", **values, read=poll.digest)
 
 
-def ask_members(poll: PollBase) -> Button:
+def make_ask_members_button(poll: PollBase) -> Button:
     """Build a button that opens a consensus call form, prefilled from a public comment period."""
     return blocks.make_button(Text("Ask members"), "call", poll.group_id, like=poll.key)
 
@@ -236,7 +255,7 @@ def make_repeat_button(poll: PollBase) -> Button:
     return blocks.make_button(Text("Ask again"), "poll open", poll.group_id, like=poll.key)
 
 
-def author(objection: Objection) -> LazyText:
+def format_objection_author(objection: Objection) -> LazyText:
     """Format the name of an objection's author, with a badge for a guest or an unconfirmed email.
 
     Guests choose their own names and could otherwise impersonate someone.
@@ -244,4 +263,6 @@ def author(objection: Objection) -> LazyText:
     name = phrases.name_or_erased(objection.name)
     if objection.unconfirmed:
         return phrases.with_badge(name, Text("by e-mail, not confirmed"))
-    return phrases.with_badge(name, Text("guest")) if objection.is_guest and not objection.nameless else name
+    return (
+        phrases.with_badge(name, Text("guest")) if objection.is_guest and not objection.is_anonymous else name
+    )

@@ -12,43 +12,47 @@ from commands.polls.rules.methods import NO, YES, VotingMethod
 from commands.polls.rules.results import PollResult
 from commands.polls.rules.thresholds import MAJORITY
 from commands.polls.views import draws, labels
-from commands.polls.views.decision_rule import counted_together, what_decides
+from commands.polls.views.decision_rule import describe_decision_rule, format_merged_notice
 from storage.polls.states import PollStatus
 
 
-def paragraph(details: PollDetails, outcome: PollOutcome) -> LazyText:
+def format_minutes_paragraph(details: PollDetails, outcome: PollOutcome) -> LazyText:
     """Format a poll's date, question, outcome, turnout, rule and rationale as one paragraph."""
     poll, result = details.poll, outcome.result
-    reference = Text("{poll}, {date}.", poll=poll.short, date=LongDate(poll.ended_at or poll.closes_at))
+    reference = Text("{poll}, {date}.", poll=poll.short_id, date=LongDate(poll.ended_at or poll.closes_at))
     question = Text("The group was asked: “{question}”", question=phrases.end_sentence(poll.question))
-    texts = [reference, question, outcome.full]
+    texts = [reference, question, outcome.full_text]
     if result is not None and poll.state == PollStatus.CLOSED:
         if not result.overall.withheld:
             texts.append(
-                Text("{voted} of {seats} members voted.", voted=details.turnout, seats=details.seats)
+                Text(
+                    "{voted} of {seats} members voted.",
+                    voted=details.vote_count,
+                    seats=details.eligible_count,
+                )
             )
-        texts += *_rule(details, result), *draws.minutes(details)
-    if rationale := outcome.why:
+        texts += *_describe_special_rules(details, result), *draws.format_draw_for_minutes(details)
+    if rationale := outcome.rationale:
         texts.append(
-            Text("{name} wrote: “{text}”", name=rationale.by or Text("Somebody"), text=rationale.text)
+            Text("{name} wrote: “{text}”", name=rationale.author or Text("Somebody"), text=rationale.text)
         )
     return labels.join_sentences(*texts)
 
 
-def _rule(details: PollDetails, result: PollResult) -> Iterator[LazyText]:
+def _describe_special_rules(details: PollDetails, result: PollResult) -> Iterator[LazyText]:
     """Describe any rule beyond a simple majority, and the stakeholder groups that missed it."""
     rules = details.rules
     if rules.group_threshold == rules.threshold == MAJORITY and rules.method is VotingMethod.VOTE:
         yield Text("A majority in each stakeholder group that voted was needed.")
         if rules.secret and (small := [row.stakeholder for row in result.lines if row.withheld]):
-            yield counted_together(name for name in small if name)
+            yield format_merged_notice(name for name in small if name)
     elif rules.group_threshold or rules.threshold not in (None, MAJORITY):
-        yield from what_decides(rules)
+        yield from describe_decision_rule(rules)
     for row in result.lines:
         if row.enough is False and row.voted and not row.withheld and result.method is VotingMethod.VOTE:
             yield Text(
                 "{group}. Yes: {yes}. No: {no}.",
-                group=labels.stakeholder(capitalize_first(row.stakeholder or "")),
+                group=labels.format_stakeholder(capitalize_first(row.stakeholder or "")),
                 yes=row.count(YES),
                 no=row.count(NO),
             )

@@ -7,55 +7,65 @@ from collections.abc import Mapping
 from bot.blocks import Tone
 from bot.i18n import LazyText, Text, join_and
 from commands.polls.models import PollOutcome
-from commands.polls.rules.item_lists import write_numbers
+from commands.polls.rules.item_lists import format_item_ranges
 from commands.polls.views import labels
-from commands.polls.views.result import is_advice, is_in_favour
+from commands.polls.views.result import is_advisory, is_in_favor
 from storage.polls.polls import PollBase
 
 
-def by_parts(whole: PollBase, parts: Mapping[str, PollOutcome]) -> PollOutcome:
+def combine_item_outcomes(parent: PollBase, outcomes: Mapping[str, PollOutcome]) -> PollOutcome:
     """Combine the outcomes of items, keyed by item number, into the outcome of their poll.
 
     Examples are "2 of 3 passed. Passed: 1 and 3. Did not pass: 2." and "Passed. All 3 parts."
     """
     by_label: dict[LazyText, list[str]] = {}
-    for number, outcome in parts.items():
-        by_label.setdefault(outcome.word, []).append(number)
-    first, adoptions = next(iter(parts.values())), [outcome.adopted for outcome in parts.values()]
+    for number, outcome in outcomes.items():
+        by_label.setdefault(outcome.label, []).append(number)
+    first, adoptions = next(iter(outcomes.values())), [outcome.adopted for outcome in outcomes.values()]
     adopted = None if set(adoptions) == {None} else True in adoptions
     is_uniform = len(by_label) == 1
-    all_items = Text("Both parts.") if len(parts) == 2 else Text("All {n} parts.", n=len(parts))
+    all_items = Text("Both parts.") if len(outcomes) == 2 else Text("All {n} parts.", n=len(outcomes))
     reason = [
         all_items
         if is_uniform
-        else Text("{word}: {parts}.", word=label, parts=join_and(*write_numbers(numbers, [*parts])))
+        else Text("{word}: {parts}.", word=label, parts=join_and(*format_item_ranges(numbers, [*outcomes])))
         for label, numbers in by_label.items()
     ]
     if adopted is not None:
         label = (
-            first.word
+            first.label
             if is_uniform
-            else Text("{passed} of {parts} passed", passed=adoptions.count(True), parts=len(parts))
+            else Text("{passed} of {parts} passed", passed=adoptions.count(True), parts=len(outcomes))
         )
-        is_contested = any(outcome.tone is Tone.CARE for outcome in parts.values())
-        tone = Tone.CARE if is_contested else Tone.DONE if adopted else first.tone if is_uniform else Tone.NOT
+        is_contested = any(outcome.tone is Tone.WARNING for outcome in outcomes.values())
+        tone = (
+            Tone.WARNING
+            if is_contested
+            else Tone.SUCCESS
+            if adopted
+            else first.tone
+            if is_uniform
+            else Tone.FAILURE
+        )
         return PollOutcome(label, labels.join_sentences(*reason), tone, adopted)
     advisory_results = [
         outcome.result
-        for outcome in parts.values()
+        for outcome in outcomes.values()
         if outcome.result
-        and not outcome.decision
-        and outcome.word != Text("Cancelled")
-        and is_advice(whole, outcome.result)
+        and not outcome.decision_short_id
+        and outcome.label != Text("Cancelled")
+        and is_advisory(parent, outcome.result)
     ]
     if is_uniform:
         # If nothing was decided, explain why.
-        is_shared = len({outcome.text for outcome in parts.values()}) == 1
-        explanation = (first.text,) if is_shared else (Text("This is advice."),) if advisory_results else ()
-        return PollOutcome(first.word, labels.join_sentences(*reason, *explanation), first.tone)
+        is_shared = len({outcome.explanation for outcome in outcomes.values()}) == 1
+        explanation = (
+            (first.explanation,) if is_shared else (Text("This is advice."),) if advisory_results else ()
+        )
+        return PollOutcome(first.label, labels.join_sentences(*reason, *explanation), first.tone)
     if not advisory_results:
         return PollOutcome(Text("No result"), labels.join_sentences(*reason))
     label = Text(
-        "{passed} of {parts} in favour", passed=sum(map(is_in_favour, advisory_results)), parts=len(parts)
+        "{passed} of {parts} in favour", passed=sum(map(is_in_favor, advisory_results)), parts=len(outcomes)
     )
     return PollOutcome(label, labels.join_sentences(*reason, Text("This is advice.")))

@@ -26,7 +26,7 @@ from bot.blocks import (
     Table,
     Tone,
 )
-from bot.framework.buttons import way_in
+from bot.framework.buttons import format_sign_in_label
 from bot.framework.feature import RelatedDetails
 from bot.frozen import frozen
 from bot.i18n import (
@@ -39,39 +39,39 @@ from bot.i18n import (
     StakeholderName,
     Text,
     join_and,
-    verbatim,
+    verbatim_text,
 )
 from bot.rendering import phrases
 from bot.rendering.phrases import join_lines, name_or_erased
 from bot.rendering.role_labels import capitalize_first
-from commands.polls.models import OwnVote, PollDetails, PollOutcome
+from commands.polls.models import CallerVote, PollDetails, PollOutcome
 from commands.polls.rules.methods import ABSTAIN, NO, YES, BallotType, VotingMethod
 from commands.polls.rules.results import PollResult, ResultRow
 from commands.polls.views import conflicts, draws, edits, elections, labels, minutes
-from commands.polls.views.card import ASKS, vote_buttons
-from commands.polls.views.decision_rule import counted_together
-from commands.polls.views.details import labelled, what_is_asked, your_vote
-from commands.polls.views.labels import NOT_ON_ROLL, make_poll_button
-from commands.polls.views.translations import in_each_language
+from commands.polls.views.card import BALLOT_FORM_PROMPTS, render_vote_controls
+from commands.polls.views.decision_rule import format_merged_notice
+from commands.polls.views.details import describe_rule_and_quorum, list_background_fields, render_caller_vote
+from commands.polls.views.labels import NOT_ON_ROLL_NOTICE, make_poll_button
+from commands.polls.views.translations import render_translations
 from storage.polls.polls import Poll
-from storage.polls.states import PollStatus, Visibility
+from storage.polls.states import PollStatus, VoteVisibility
 
-Row = tuple[LazyText, LazyText]
-_KINDS = {
+FieldRow = tuple[LazyText, LazyText]
+_KIND_LABELS = {
     VotingMethod.COMMENTS: Text("Call for comments"),
     VotingMethod.SIGNATURES: Text("Open letter"),
-    VotingMethod.NAMES: Text("Election"),
+    VotingMethod.NOMINATIONS: Text("Election"),
 }
-_SEEN = {
-    Visibility.OPEN: Text("Names are shown at once."),
-    Visibility.AFTER: Text("Names are shown to members after it closes. The public sees only numbers."),
-    Visibility.SECRET: Text(
+_VISIBILITY_NOTICES = {
+    VoteVisibility.OPEN: Text("Names are shown at once."),
+    VoteVisibility.AFTER: Text("Names are shown to members after it closes. The public sees only numbers."),
+    VoteVisibility.SECRET: Text(
         "Secret ballot: nobody in the group can see your vote. Until it closes, the people who run the server could."
     ),
 }
 
 
-_AT_HAND = ("poll extend", "poll amend", "poll nudge", "poll withdraw")
+_PRIMARY_COMMANDS = ("poll extend", "poll amend", "poll nudge", "poll withdraw")
 """The commands that proposers use most. The others are in a collapsed section."""
 
 
@@ -80,75 +80,86 @@ class PollPage:
     """Everything that a poll's web page shows to one viewer."""
 
     details: PollDetails
-    own: OwnVote
-    within: RelatedDetails
+    caller_vote: CallerVote
+    related: RelatedDetails
     is_member: bool
-    mails: bool
+    has_email: bool
     """Whether members can request a sign-in link by email."""
-    facts: Sequence[Row]
+    decision_fields: Sequence[FieldRow]
     """The fields that come first on the page of the poll's decision."""
-    day: str
+    end_date: str
     """The date on which the poll ended, formatted for citation."""
-    parts: Sequence[Block]
-    heard: ListItem | None
+    item_blocks: Sequence[Block]
+    comment_period: ListItem | None
     """The public comment period that preceded the poll, if any."""
     reminders: Sequence[Block]
     """The delivery status of reminders, for coordinators."""
-    manage: Sequence[Button]
+    manage_buttons: Sequence[Button]
 
-    def blocks(self) -> tuple[Block, ...]:
+    def render_blocks(self) -> tuple[Block, ...]:
         """Render the page.
 
         While the poll is open, the full text precedes the vote controls. Once it has ended, the follow-up
         precedes the count.
         """
-        details, poll, outcome, related = self.details, self.details.poll, self.details.outcome, self.within
-        blocks: list[Block] = [Heading(verbatim(poll.question)), _state(details, self.day)]
-        decision = outcome.decision if outcome and not self.facts else ""
-        blocks.append(FieldList((*self.facts, *_facts(details, decision))))
+        details, poll, outcome, related = self.details, self.details.poll, self.details.outcome, self.related
+        blocks: list[Block] = [Heading(verbatim_text(poll.question)), _render_status(details, self.end_date)]
+        decision = outcome.decision_short_id if outcome and not self.decision_fields else ""
+        blocks.append(FieldList((*self.decision_fields, *_iter_summary_fields(details, decision))))
         if poll.text:
-            blocks.append(Quote(verbatim(poll.text)))
+            blocks.append(Quote(verbatim_text(poll.text)))
         blocks += (
             Paragraph(phrases.with_label(Text("{label}:", label=label), value))
-            for label, value in labelled(poll)
+            for label, value in list_background_fields(poll)
         )
         if poll.translations:
             languages = make_poll_button(poll, Text("In all languages"), "poll show")
-            blocks.append(Expandable(languages, (in_each_language(poll, whole=True),)))
-        blocks += edits.corrections(details.changes)
-        if outcome and outcome.why:
-            blocks += Heading(Text("Why")), outcome.why
-        if not details.is_over:
-            blocks += (*self.parts, *_voting(details, self.own, member=self.is_member, mails=self.mails))
-        blocks += related.first
-        if self.heard is not None:
-            blocks += Heading(Text("What we asked, and what we heard")), self.heard
-        count_blocks = [_turnout(details)] if details.roll else []
-        if details.result is not None and not poll.parts:  # Each item has its own count.
-            count_blocks = [*_votes(details, details.result, member=self.is_member)]
+            blocks.append(Expandable(languages, (render_translations(poll, in_full=True),)))
+        blocks += edits.render_corrections(details.changes)
+        if outcome and outcome.rationale:
+            blocks += Heading(Text("Why")), outcome.rationale
+        if not details.has_ended:
+            blocks += (
+                *self.item_blocks,
+                *_render_voting_section(
+                    details, self.caller_vote, is_member=self.is_member, has_email=self.has_email
+                ),
+            )
+        blocks += related.leading_blocks
+        if self.comment_period is not None:
+            blocks += Heading(Text("What we asked, and what we heard")), self.comment_period
+        count_blocks = [_render_turnout(details)] if details.roll else []
+        if details.result is not None and not poll.item_count:  # Each item has its own count.
+            count_blocks = [*_render_count(details, details.result, is_member=self.is_member)]
         discussion = (
             *related.blocks,
-            *conflicts.summary(details),
+            *conflicts.render_conflict_summary(details),
             *([ButtonRow(related.buttons)] if related.buttons else []),
         )
-        if details.is_over:
-            blocks += self.parts
+        if details.has_ended:
+            blocks += self.item_blocks
         blocks += (
-            (*discussion, *count_blocks) if self.heard and details.is_over else (*count_blocks, *discussion)
+            (*discussion, *count_blocks)
+            if self.comment_period and details.has_ended
+            else (*count_blocks, *discussion)
         )
         if outcome is not None:
-            text = Paragraph(minutes.paragraph(details, outcome))
+            text = Paragraph(minutes.format_minutes_paragraph(details, outcome))
             blocks.append(
                 Expandable(
                     make_poll_button(poll, Text("Text for minutes"), "poll show", part="minutes"), (text,)
                 )
             )
-        return (*blocks, *self.reminders, *managed(Text("Manage this poll"), self.manage))
+        return (
+            *blocks,
+            *self.reminders,
+            *render_manage_section(Text("Manage this poll"), self.manage_buttons),
+        )
 
 
-def managed(title: LazyText, buttons: Sequence[Button]) -> tuple[Block, ...]:
+def render_manage_section(title: LazyText, buttons: Sequence[Button]) -> tuple[Block, ...]:
     """Render a page's section of management buttons, with the less common ones collapsed."""
-    primary = tuple(button for path in _AT_HAND for button in buttons if button.path == path)
+    primary = tuple(button for path in _PRIMARY_COMMANDS for button in buttons if button.path == path)
     others = tuple(button for button in buttons if button not in primary)
     if not primary:
         return (Heading(title), ButtonRow(others)) if others else ()
@@ -158,10 +169,13 @@ def managed(title: LazyText, buttons: Sequence[Button]) -> tuple[Block, ...]:
     return Heading(title), ButtonRow(primary), *collapsed
 
 
-def _turnout(details: PollDetails) -> Block:
+def _render_turnout(details: PollDetails) -> Block:
     """Render the turnout of each stakeholder group, which is never secret."""
     rows = tuple(
-        (labels.stakeholder(size.stakeholder), _of(details.voted.get(size.stakeholder, 0), size.seats))
+        (
+            labels.format_stakeholder(size.stakeholder),
+            _format_turnout(details.votes_by_stakeholder.get(size.stakeholder, 0), size.seats),
+        )
         for size in details.roll
         if size.stakeholder and size.seats
     )
@@ -169,16 +183,18 @@ def _turnout(details: PollDetails) -> Block:
     return Expandable(label, (Table((Text("Stakeholder group"), Text("Voted")), rows),))
 
 
-def _of(voted: int, seats: int) -> LazyText:
-    return Text("{voted} of {seats}", voted=voted, seats=seats)
+def _format_turnout(voted: int, eligible: int) -> LazyText:
+    return Text("{voted} of {seats}", voted=voted, seats=eligible)
 
 
-def _state(details: PollDetails, day: str) -> StatusLine:
+def _render_status(details: PollDetails, end_date: str) -> StatusLine:
     poll, outcome = details.poll, details.outcome
     if outcome is not None:
         return StatusLine(
-            outcome.word,
-            Text("{day}. {text}", day=day, text=outcome.text) if day else outcome.text,
+            outcome.label,
+            Text("{day}. {text}", day=end_date, text=outcome.explanation)
+            if end_date
+            else outcome.explanation,
             outcome.tone,
         )
     if poll.state == PollStatus.SCHEDULED:
@@ -187,49 +203,55 @@ def _state(details: PollDetails, day: str) -> StatusLine:
     return StatusLine(Text("Open"), Text("Closes {closes}.", closes=RelativeTime(poll.closes_at)), Tone.OPEN)
 
 
-def _facts(details: PollDetails, decision: str) -> Iterable[Row]:
+def _iter_summary_fields(details: PollDetails, decision: str) -> Iterable[FieldRow]:
     poll = details.poll
     if decision:
         yield Text("Decision"), Text("{decision}", decision=Code(decision))
     if details.roll:
-        label = Text("Voted") if details.is_over else Text("Voted so far")
-        yield label, _of(details.turnout, details.seats)
-    rule, quorum = what_is_asked(details)
+        label = Text("Voted") if details.has_ended else Text("Voted so far")
+        yield label, _format_turnout(details.vote_count, details.eligible_count)
+    rule, quorum = describe_rule_and_quorum(details)
     yield Text("What decides"), labels.join_sentences(*rule, *quorum)
-    yield Text("Asked by"), name_or_erased(details.opener)
-    if poll.agreed_in:
-        yield Text("Agreed in"), Text("{meeting}", meeting=Code(poll.agreed_in))
-    if details.is_over:
+    yield Text("Asked by"), name_or_erased(details.proposer_name)
+    if poll.meeting_short_id:
+        yield Text("Agreed in"), Text("{meeting}", meeting=Code(poll.meeting_short_id))
+    if details.has_ended:
         yield Text("Closed"), Text("{moment}", moment=ShortDateTime(poll.ended_at or poll.closes_at))
 
 
-def _voting(details: PollDetails, own: OwnVote, *, member: bool, mails: bool) -> Iterable[Block]:
+def _render_voting_section(
+    details: PollDetails, caller_vote: CallerVote, *, is_member: bool, has_email: bool
+) -> Iterable[Block]:
     poll = details.poll
-    can_vote = (member or bool(poll.people)) and poll.state == PollStatus.OPEN and poll.place is not None
-    if poll.options and (poll.method in ASKS or not can_vote):
+    can_vote = (
+        (is_member or bool(poll.participant_numbers))
+        and poll.state == PollStatus.OPEN
+        and poll.voter is not None
+    )
+    if poll.options and (poll.method in BALLOT_FORM_PROMPTS or not can_vote):
         yield Heading(Text("Answers"))
-        yield Paragraph(join_lines(*map(labels.option, poll.options)))
+        yield Paragraph(join_lines(*map(labels.format_option, poll.options)))
     if can_vote:
         yield Heading(Text("Your vote"), PageArea.VOTE)
-        yield from your_vote(details, own)
-        yield from vote_buttons(poll)
-        yield Footnote(_SEEN[Visibility(poll.visibility)])
+        yield from render_caller_vote(details, caller_vote)
+        yield from render_vote_controls(poll)
+        yield Footnote(_VISIBILITY_NOTICES[VoteVisibility(poll.visibility)])
         yield Divider()
         return
-    if member and poll.state == PollStatus.SCHEDULED:
+    if is_member and poll.state == PollStatus.SCHEDULED:
         when = f"{poll.opens_at:%Y-%m-%d %H:%M} UTC"
         remind = blocks.make_button(
-            Text("Remind me"), "reminder add", poll.group_id, text=poll.short, when=when
+            Text("Remind me"), "reminder add", poll.group_id, text=poll.short_id, when=when
         )
         yield ButtonRow((remind,))
-    elif voting_status := conflicts.own_place(own):
+    elif voting_status := conflicts.format_caller_voting_status(caller_vote):
         yield Paragraph(voting_status)
-    elif member and poll.state == PollStatus.OPEN and poll.people:
-        yield Paragraph(NOT_ON_ROLL)
-    elif member and poll.state == PollStatus.OPEN:
+    elif is_member and poll.state == PollStatus.OPEN and poll.participant_numbers:
+        yield Paragraph(NOT_ON_ROLL_NOTICE)
+    elif is_member and poll.state == PollStatus.OPEN:
         yield Paragraph(Text("This poll opened before you joined, so you cannot vote on it."))
     elif poll.state == PollStatus.OPEN:
-        link = Link(way_in(mails=mails), MessageRef(ChannelRef.for_page("in"), ""))
+        link = Link(format_sign_in_label(can_send_email=has_email), MessageRef(ChannelRef.for_page("in"), ""))
         yield Paragraph(
             Text("Members vote until {moment}. {link}", moment=ShortDateTime(poll.closes_at), link=link)
         )
@@ -238,43 +260,49 @@ def _voting(details: PollDetails, own: OwnVote, *, member: bool, mails: bool) ->
 # Vote counts
 
 
-def _votes(details: PollDetails, result: PollResult, *, member: bool) -> Iterable[Block]:
-    options, ballot_type = details.poll.options, result.method.traits.form
-    if details.poll.people:
-        yield from elections.render_count(options, details.rules, result)
-    elif ballot_type in (BallotType.OPTION, BallotType.OPTIONS) and result.overall.counts:
+def _render_count(details: PollDetails, result: PollResult, *, is_member: bool) -> Iterable[Block]:
+    options, ballot_type = details.poll.options, result.method.traits.ballot_type
+    if details.poll.participant_numbers:
+        yield from elections.render_election_count(options, details.rules, result)
+    elif ballot_type in (BallotType.SINGLE_OPTION, BallotType.MULTIPLE_OPTIONS) and result.overall.counts:
         yield Heading(Text("Votes for each answer"))
         cast = (count for count in result.overall.counts if count != (ABSTAIN, 0))
         counts = sorted(cast, key=lambda count: -count[1])
         bars = tuple((labels.format_choice(options, choice), (number,)) for choice, number in counts)
         yield Breakdown((Text("votes", context="number"),), bars)
-    yield from draws.notes(details)
-    groups = [row for row in result.lines if row.stakeholder and row.seats]
+    yield from draws.render_tie_details(details)
+    groups = [row for row in result.lines if row.stakeholder and row.voters]
     if groups:
-        yield from _votes_by_stakeholder(details, result, groups, member=member)
+        yield from _render_stakeholder_votes(details, result, groups, is_member=is_member)
 
 
-def _votes_by_stakeholder(
-    details: PollDetails, result: PollResult, groups: Sequence[ResultRow], *, member: bool
+def _render_stakeholder_votes(
+    details: PollDetails, result: PollResult, groups: Sequence[ResultRow], *, is_member: bool
 ) -> Iterable[Block]:
     """Render how each stakeholder group voted.
 
     Only the turnout is shown if too few voted, or if a group's ballots cannot be added up by option.
     """
     small = [row for row in groups if row.withheld]
-    labeled_rows = [(_named(row), row) for row in groups if not row.withheld and row.voted]
-    is_additive = result.method is not VotingMethod.ROUGH and result.method.traits.form not in (
-        BallotType.RANKING,
-        BallotType.MARKS,
+    labeled_rows = [(_format_row_label(row), row) for row in groups if not row.withheld and row.voted]
+    is_additive = (
+        result.method is not VotingMethod.ROUGH_CONSENSUS
+        and result.method.traits.ballot_type
+        not in (
+            BallotType.RANKING,
+            BallotType.RATINGS,
+        )
     )
     if not labeled_rows or not is_additive:
-        yield _turnout(details)
+        yield _render_turnout(details)
         return
     if result.merged:
-        labeled_rows.append((Text("{groups}", groups=join_and(*map(_named, small))), result.merged))
+        labeled_rows.append(
+            (Text("{groups}", groups=join_and(*map(_format_row_label, small))), result.merged)
+        )
     yield Heading(Text("What each stakeholder group said"))
     if small:
-        yield Paragraph(counted_together(row.stakeholder or "" for row in small))
+        yield Paragraph(format_merged_notice(row.stakeholder or "" for row in small))
     if silent := [row for row in groups if not row.voted]:
         yield Paragraph(
             Text(
@@ -283,60 +311,63 @@ def _votes_by_stakeholder(
             )
         )
     unanimous: list[ResultRow] = []
-    if not member and details.poll.visibility != Visibility.OPEN:
+    if not is_member and details.poll.visibility != VoteVisibility.OPEN:
         # A unanimous group's numbers would tell the public how each member voted.
-        unanimous = [row for _, row in labeled_rows if _is_of_one_mind(row)]
+        unanimous = [row for _, row in labeled_rows if _is_unanimous(row)]
         labeled_rows = [(name, row) for name, row in labeled_rows if row not in unanimous]
     if labeled_rows:
-        yield from _by_group(details.poll.options, result, labeled_rows)
+        yield from _render_breakdown(details.poll.options, result, labeled_rows)
     for row in unanimous:
-        yield _of_one_mind(details.poll.options, row)
+        yield _render_unanimous_vote(details.poll.options, row)
 
 
-def _is_of_one_mind(line: ResultRow) -> bool:
+def _is_unanimous(row: ResultRow) -> bool:
     return (
-        bool(line.stakeholder)
-        and line.voted == line.seats
-        and sum(1 for _, votes in line.counts if votes) == 1
+        bool(row.stakeholder) and row.voted == row.voters and sum(1 for _, votes in row.counts if votes) == 1
     )
 
 
-def _of_one_mind(options: Sequence[str], line: ResultRow) -> Paragraph:
+def _render_unanimous_vote(options: Sequence[str], row: ResultRow) -> Paragraph:
     """Render a unanimous stakeholder group's choice without a number."""
-    choice = next(choice for choice, votes in line.counts if votes)
+    choice = next(choice for choice, votes in row.counts if votes)
     position = {YES: Text("in favour", context="vote"), NO: Text("against")}.get(
         choice, labels.format_choice(options, choice)
     )
-    group = labels.stakeholder(capitalize_first(line.stakeholder or ""))
+    group = labels.format_stakeholder(capitalize_first(row.stakeholder or ""))
     return Paragraph(Text("{label} {said}", label=Bold(Text("{label}:", label=group)), said=position))
 
 
-def _named(line: ResultRow) -> LazyText:
+def _format_row_label(row: ResultRow) -> LazyText:
     return Text(
         "{group}: {voted} of {seats} voted",
-        group=StakeholderName(line.stakeholder or ""),
-        voted=line.voted,
-        seats=line.seats,
+        group=StakeholderName(row.stakeholder or ""),
+        voted=row.voted,
+        seats=row.voters,
     )
 
 
-def _by_group(
-    options: Sequence[str], result: PollResult, named: Sequence[tuple[LazyText, ResultRow]]
+def _render_breakdown(
+    options: Sequence[str], result: PollResult, labeled_rows: Sequence[tuple[LazyText, ResultRow]]
 ) -> Iterable[Block]:
     """Render bars for a method with fixed choices, or a table for a poll with its own options."""
     traits = result.method.traits
-    choices = [choice for choice, _ in result.overall.counts or named[0][1].counts]
-    if traits.form is BallotType.ANSWER:
-        choices = labels.by_side(choices, result.method)
-        legend = tuple(labels.counted_words(options, choice) for choice in choices)
-        rows = tuple((name, tuple(map(row.count, choices))) for name, row in named)
-        yield Breakdown(legend, rows, tuple(row.seats for _, row in named), labels.neutral(choices))
+    choices = [choice for choice, _ in result.overall.counts or labeled_rows[0][1].counts]
+    if traits.ballot_type is BallotType.FIXED_CHOICE:
+        choices = labels.sort_choices_by_side(choices, result.method)
+        legend = tuple(labels.format_count_label(options, choice) for choice in choices)
+        rows = tuple((name, tuple(map(row.count, choices))) for name, row in labeled_rows)
+        yield Breakdown(
+            legend, rows, tuple(row.voters for _, row in labeled_rows), labels.count_neutral_choices(choices)
+        )
         return
-    header = Text("Answer", context="poll"), *(name for name, _ in named)
+    header = Text("Answer", context="poll"), *(name for name, _ in labeled_rows)
     yield Table(
         header,
         tuple(
-            (labels.format_choice(options, choice), *(Text("{n}", n=row.count(choice)) for _, row in named))
+            (
+                labels.format_choice(options, choice),
+                *(Text("{n}", n=row.count(choice)) for _, row in labeled_rows),
+            )
             for choice in choices
         ),
     )
@@ -345,38 +376,45 @@ def _by_group(
 # List entries
 
 
-def entry(poll: Poll, outcome: PollOutcome | None = None, voted: int = 0, seats: int = 0) -> ListItem:
+def make_poll_list_item(
+    poll: Poll, outcome: PollOutcome | None = None, vote_count: int = 0, eligible_count: int = 0
+) -> ListItem:
     """Build a poll's entry in a list on a web page.
 
     It shows the outcome if one is given, and an open poll's turnout if `eligible_count` is not 0.
     """
     closes = RelativeTime(poll.closes_at)
     if outcome is not None:
-        status = outcome.line.line
+        status = outcome.status_line.line
     elif poll.state == PollStatus.SCHEDULED:
         status = Text("Opens {opens}.", opens=RelativeTime(poll.opens_at))
-    elif poll.method == VotingMethod.NAMES:
+    elif poll.method == VotingMethod.NOMINATIONS:
         status = Text("Stand by {closes}.", closes=ShortDateTime(poll.closes_at))
-    elif poll.asks_everybody:
+    elif poll.is_open_call:
         status = Text("Everybody can comment until {closes}.", closes=ShortDateTime(poll.closes_at))
         if poll.method == VotingMethod.SIGNATURES:
             status = Text("Everybody can sign until {closes}.", closes=ShortDateTime(poll.closes_at))
-    elif seats:
+    elif eligible_count:
         status = Text(
-            "Closes {closes}. {voted} of {seats} have voted.", closes=closes, voted=voted, seats=seats
+            "Closes {closes}. {voted} of {seats} have voted.",
+            closes=closes,
+            voted=vote_count,
+            seats=eligible_count,
         )
     else:
         status = Text("Closes {closes}.", closes=closes)
-    kind = _KINDS.get(VotingMethod(poll.method), Text("Question"))
-    return ListItem(poll.short, verbatim(poll.question), status, poll.opens_at, poll.ended_at, kind=kind)
+    kind = _KIND_LABELS.get(VotingMethod(poll.method), Text("Question"))
+    return ListItem(
+        poll.short_id, verbatim_text(poll.question), status, poll.opens_at, poll.ended_at, type_label=kind
+    )
 
 
-def invitation(poll: Poll) -> ListItem:
+def make_invitation_list_item(poll: Poll) -> ListItem:
     """Build a list entry that invites the public to comment or sign."""
     label = Text("Read and sign") if poll.method == VotingMethod.SIGNATURES else Text("Read and comment")
     list_item, read_button = (
-        entry(poll),
+        make_poll_list_item(poll),
         replace(make_poll_button(poll, label, "poll show"), style=ButtonStyle.PRIMARY),
     )
     text = labels.join_sentences(list_item.text, Text("You need no account."))
-    return replace(list_item, text=text, buttons=(replace(read_button, about=list_item.title),))
+    return replace(list_item, text=text, buttons=(replace(read_button, subject=list_item.title),))

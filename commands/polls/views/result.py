@@ -9,117 +9,124 @@ from typing import NamedTuple
 from bot.blocks import Tone
 from bot.i18n import LazyText, Plural, StakeholderName, Text, join_and
 from commands.polls.models import PollOutcome
-from commands.polls.rules.draws import to_declare, to_draw
-from commands.polls.rules.item_results import grade_of
+from commands.polls.rules.draws import list_draw_pool, needs_determination
+from commands.polls.rules.item_results import get_score_total
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.rules.results import PollResult
 from commands.polls.rules.verdict import ResultReason, Verdict
-from commands.polls.tally.debian import quorum_of
+from commands.polls.tally.debian import calculate_debian_quorum
 from commands.polls.views import labels, open_letter
-from commands.polls.views.grades import graded_part
-from storage.objections.comments import Heard
+from commands.polls.views.item_scores import format_scored_item
+from storage.objections.comments import CommentCounts
 from storage.polls.polls import PollBase
-from storage.polls.signatures import Signed
+from storage.polls.signatures import SignatureCounts
 
-NAMED = 2
+MAX_NAMED_STAKEHOLDERS = 2
 """The most stakeholder groups that are named. More are only counted."""
-FOLLOWING = 2
+MAX_RUNNERS_UP = 2
 """The most options that are named after the winner."""
-CHECKED_IN = 4
+MAX_CHECK_IN_CHOICES = 4
 """The most choices that the outcome of a check-in names."""
 
-_PASSED, _FAILED, _NONE = Text("Passed"), Text("Did not pass"), Text("No result")
+_PASSED, _FAILED, _NO_RESULT = Text("Passed"), Text("Did not pass"), Text("No result")
 
 
 class _Wording(NamedTuple):
     """The wording of one result. A non-binding result has its own label, so that it never reads as a decision."""
 
-    word: LazyText
+    label: LazyText
     reason: LazyText
-    advice: LazyText = Text("Against")
+    advisory_label: LazyText = Text("Against")
 
 
-def by_votes(poll: PollBase, result: PollResult) -> PollOutcome:
+def make_counted_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
     """Build a poll's outcome from its count alone.
 
     Use `get_outcome` for display, because it also reflects later determinations and appeals.
     """
-    outcome = _by_votes(poll, result)
+    outcome = _make_base_outcome(poll, result)
     if result.renewed:
-        return replace(outcome, word=Text("{word}, after a new vote", word=outcome.word))
+        return replace(outcome, label=Text("{word}, after a new vote", word=outcome.label))
     return outcome
 
 
-def not_done(outcome: PollOutcome, why: LazyText) -> PollOutcome:
+def mark_not_carried_out(outcome: PollOutcome, explanation: LazyText) -> PollOutcome:
     """Return an outcome with the explanation of why its result could not be carried out."""
-    label = Text("{word}, but not carried out", word=outcome.word) if outcome.adopted else outcome.word
-    return replace(outcome, word=label, text=labels.join_sentences(outcome.text, why), tone=Tone.CARE)
+    label = Text("{word}, but not carried out", word=outcome.label) if outcome.adopted else outcome.label
+    return replace(
+        outcome,
+        label=label,
+        explanation=labels.join_sentences(outcome.explanation, explanation),
+        tone=Tone.WARNING,
+    )
 
 
-def _by_votes(poll: PollBase, result: PollResult) -> PollOutcome:
-    verdict, can_object = result.verdict, OBJECT in result.method.traits.stops
+def _make_base_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
+    verdict, can_object = result.verdict, OBJECT in result.method.traits.blocking
     if can_object and not result.overall.voted and not (result.passed and poll.binding):
         return PollOutcome(Text("Nobody replied"), Text("This is no decision."))
-    if verdict.case is ResultReason.GRADED or (
-        poll.part and result.method is VotingMethod.SCORE and verdict.decides
+    if verdict.case is ResultReason.ITEMS_SCORED or (
+        poll.item_number and result.method is VotingMethod.SCORE and verdict.is_conclusive
     ):
-        return _graded(poll, result)
-    label, reason, advisory_label = _wording(poll, result)
+        return _make_scored_outcome(poll, result)
+    label, reason, advisory_label = _get_wording(poll, result)
     if verdict.drawn:
         drawn = Text("A draw broke the tie.")
         # If no option was ranked behind the winners, the draw is the only reason.
         is_draw_only = verdict.case is ResultReason.RANKED and len(verdict.answers) == verdict.winners
         reason = drawn if is_draw_only else labels.join_sentences(reason, drawn)
-    if is_advice(poll, result):
+    if is_advisory(poll, result):
         note: LazyText = Text("This is advice.")
-        if result.too_few_decide:
+        if result.is_below_decision_quorum:
             needed = result.overall.turnout
             note = Plural("This is advice: {n} vote decides.", "This is advice: {n} votes decide.", n=needed)
         return PollOutcome(
             advisory_label,
             note if reason == Text("{word}.", word=advisory_label) else labels.join_sentences(reason, note),
         )
-    if verdict.case is ResultReason.TO_DECLARE:
-        return PollOutcome(label, reason, Tone.CARE)
-    if not verdict.decides:
+    if verdict.case is ResultReason.NEEDS_DETERMINATION:
+        return PollOutcome(label, reason, Tone.WARNING)
+    if not verdict.is_conclusive:
         return PollOutcome(label, reason)
-    adopted = result.passed or not result.method.traits.decides
-    return PollOutcome(label, reason, Tone.DONE if adopted else Tone.NOT, adopted)
+    adopted = result.passed or not result.method.traits.is_decisive
+    return PollOutcome(label, reason, Tone.SUCCESS if adopted else Tone.FAILURE, adopted)
 
 
-def is_advice(poll: PollBase, result: PollResult) -> bool:
+def is_advisory(poll: PollBase, result: PollResult) -> bool:
     """Return whether a result is only advisory, because the poll is non-binding or too few voted."""
     return (
-        result.method.traits.decides
-        and not result.verdict.no_result
-        and (result.too_few_decide or not poll.binding)
+        result.method.traits.is_decisive
+        and not result.verdict.has_no_result
+        and (result.is_below_decision_quorum or not poll.binding)
     )
 
 
-def is_in_favour(result: PollResult) -> bool:
+def is_in_favor(result: PollResult) -> bool:
     """Return whether the voters supported the proposal, even if the result is only advisory."""
     return result.verdict.case in (ResultReason.PASSED, ResultReason.AGREED)
 
 
-def tells_turnout(result: PollResult) -> bool:
+def is_turnout_in_reason(result: PollResult) -> bool:
     """Return whether the reason for a result already states the turnout."""
-    return result.verdict.case in (ResultReason.QUORUM, ResultReason.WITHHELD)
+    return result.verdict.case in (ResultReason.NO_QUORUM, ResultReason.WITHHELD)
 
 
-def _graded(poll: PollBase, result: PollResult) -> PollOutcome:
+def _make_scored_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
     """Build the outcome of a scored poll, which names its top items, or of an item, with its average."""
     adopted = True if result.passed and poll.binding else None
-    if poll.part and (total := grade_of(result.overall)).people:
-        reason = Plural("{n} person graded it.", "{n} people graded it.", n=total.people)
+    if poll.item_number and (total := get_score_total(result.overall)).voters:
+        reason = Plural("{n} person graded it.", "{n} people graded it.", n=total.voters)
         return PollOutcome(Text("Average {points}", points=str(total)), reason, adopted=adopted)
-    if poll.part or not result.verdict.answers:
-        return PollOutcome(_NONE, Text("Nobody gave points."))
-    best = (graded_part(title, f"{(points or 0) / 100:.1f}") for title, points in result.verdict.answers)
+    if poll.item_number or not result.verdict.answers:
+        return PollOutcome(_NO_RESULT, Text("Nobody gave points."))
+    best = (
+        format_scored_item(title, f"{(points or 0) / 100:.1f}") for title, points in result.verdict.answers
+    )
     return PollOutcome(Text("Graded"), Text("Best: {parts}.", parts=join_and(*best)), adopted=adopted)
 
 
-def checked_in(poll: PollBase, result: PollResult) -> PollOutcome:
+def make_check_in_outcome(poll: PollBase, result: PollResult) -> PollOutcome:
     """Build the outcome of a check-in, which gives totals but no winner: "Well 5, Slowly 3"."""
     overall = result.overall
     if not overall.voted:
@@ -127,115 +134,125 @@ def checked_in(poll: PollBase, result: PollResult) -> PollOutcome:
     counts = sorted((count for count in overall.counts if count[1]), key=lambda count: -count[1])
     if overall.withheld or result.method is VotingMethod.HUM or not counts:
         return PollOutcome(
-            Text("Closed"), Text("{voted} of {seats} voted.", voted=overall.voted, seats=overall.seats)
+            Text("Closed"), Text("{voted} of {seats} voted.", voted=overall.voted, seats=overall.voters)
         )
-    totals = _others(poll.options, counts, CHECKED_IN, labels.format_button_label)
+    totals = _format_option_totals(poll.options, counts, MAX_CHECK_IN_CHOICES, labels.format_button_label)
     return PollOutcome(Text("Closed"), Text("{answers}.", answers=totals))
 
 
-def commented(heard: Heard) -> PollOutcome:
+def make_comment_period_outcome(counts: CommentCounts) -> PollOutcome:
     """Build the outcome of a public comment period, which is complete once every comment has a response."""
-    if heard.waiting:
+    if counts.unanswered:
         pending = Plural(
-            "{n} comment waits for an answer.", "{n} comments wait for an answer.", n=heard.waiting
+            "{n} comment waits for an answer.", "{n} comments wait for an answer.", n=counts.unanswered
         )
-        return PollOutcome(Text("Closed"), pending, Tone.CARE)
-    if heard.comments:
-        answered = Plural("{n} comment, {n} answer.", "{n} comments, {n} answers.", n=heard.comments)
-        return PollOutcome(Text("Answered", context="call for comments"), answered, Tone.DONE)
-    return PollOutcome(Text("Closed"), Text("Nobody commented."), Tone.DONE)
+        return PollOutcome(Text("Closed"), pending, Tone.WARNING)
+    if counts.comments:
+        answered = Plural("{n} comment, {n} answer.", "{n} comments, {n} answers.", n=counts.comments)
+        return PollOutcome(Text("Answered", context="call for comments"), answered, Tone.SUCCESS)
+    return PollOutcome(Text("Closed"), Text("Nobody commented."), Tone.SUCCESS)
 
 
-def signed(signatures: Signed) -> PollOutcome:
+def make_letter_outcome(signatures: SignatureCounts) -> PollOutcome:
     """Build the outcome of a closed sign-on letter, which counts its signatures."""
-    return PollOutcome(Text("Closed"), open_letter.how_many(signatures), Tone.DONE)
+    return PollOutcome(Text("Closed"), open_letter.format_signature_count(signatures), Tone.SUCCESS)
 
 
-def _wording(poll: PollBase, result: PollResult) -> _Wording:
+def _get_wording(poll: PollBase, result: PollResult) -> _Wording:
     """Return the wording for a result's reason."""
     options, verdict, is_withheld = poll.options, result.verdict, result.overall.withheld
-    counts = _counts(verdict, withheld=is_withheld)
+    counts = _format_counts(verdict, is_withheld=is_withheld)
     match verdict.case:
         case ResultReason.PASSED:
-            return _Wording(_PASSED, _yes_and_no(counts, withheld=is_withheld), Text("In favour"))
+            return _Wording(_PASSED, _format_yes_and_no(counts, is_withheld=is_withheld), Text("In favour"))
         case ResultReason.AGREED:
             was_objected = verdict.settled or verdict.overruled
-            if was_objected or not is_advice(poll, result):
-                return _Wording(_PASSED, _agreed(verdict), Text("In favour"))
+            if was_objected or not is_advisory(poll, result):
+                return _Wording(_PASSED, _format_agreement(verdict), Text("In favour"))
             unopposed = Text("Nobody objected")
             agreed = Text("{n} agreed.", n=verdict.yes) if verdict.yes else Text("{word}.", word=unopposed)
             return _Wording(_PASSED, agreed, unopposed)
-        case ResultReason.MINORITY:
-            return _Wording(_FAILED, _yes_and_no(counts, withheld=is_withheld))
+        case ResultReason.REJECTED:
+            return _Wording(_FAILED, _format_yes_and_no(counts, is_withheld=is_withheld))
         case ResultReason.OBJECTED | ResultReason.BLOCKED:
-            return _Wording(_FAILED, _stopped(verdict), Text("No agreement"))
+            return _Wording(_FAILED, _format_blocked(verdict), Text("No agreement"))
         case ResultReason.GROUPS_AGAINST:
-            return _Wording(_FAILED, labels.join_sentences(*counts, _groups_against(verdict)))
-        case ResultReason.THRESHOLD if not verdict.yes and OBJECT in result.method.traits.stops:
+            return _Wording(_FAILED, labels.join_sentences(*counts, _format_opposing_stakeholders(verdict)))
+        case ResultReason.BELOW_THRESHOLD if not verdict.yes and OBJECT in result.method.traits.blocking:
             nobody = Text("Nobody agreed")
             return _Wording(_FAILED, Text("{word}.", word=nobody), nobody)
-        case ResultReason.THRESHOLD:
+        case ResultReason.BELOW_THRESHOLD:
             return _Wording(
                 _FAILED, labels.join_sentences(*counts, Text("Yes needed: {n}.", n=verdict.needed))
             )
         case ResultReason.NONE_APPROVED:
             return _Wording(_FAILED, Text("No candidate has enough approvals."))
         case ResultReason.TIE:
-            return _Wording(Text("Tie"), _tied(poll, result), Text("Tie"))
+            return _Wording(Text("Tie"), _format_tie(poll, result), Text("Tie"))
         case (
             ResultReason.MOST_VOTES
             | ResultReason.MOST_POINTS
-            | ResultReason.NOT_ENOUGH
+            | ResultReason.LEADER_BELOW_THRESHOLD
             | ResultReason.RANKED
-            | ResultReason.DEFAULT
+            | ResultReason.DEFAULT_OPTION_WON
         ):
-            return _winners(poll, result)
-        case ResultReason.TIME if verdict.answers:
+            return _get_winner_wording(poll, result)
+        case ResultReason.MEETING_TIME if verdict.answers:
             ((choice, people),) = verdict.answers
             can_come = Text("{n} of {seats} can come.", n=people or 0, seats=verdict.seats)
             return _Wording(labels.format_choice(options, choice), can_come)
-        case ResultReason.TIME:
-            return _Wording(_NONE, Text("No time suits anybody."))
-        case ResultReason.TO_DECLARE:
+        case ResultReason.MEETING_TIME:
+            return _Wording(_NO_RESULT, Text("No time suits anybody."))
+        case ResultReason.NEEDS_DETERMINATION:
             return _Wording(Text("Closed"), Text("A facilitator declares the outcome."))
         case _:
-            return _Wording(_NONE, _too_few(verdict))
+            return _Wording(_NO_RESULT, _format_low_turnout(verdict))
 
 
-def _winners(poll: PollBase, result: PollResult) -> _Wording:
+def _get_winner_wording(poll: PollBase, result: PollResult) -> _Wording:
     """Return the wording for a poll with its own options."""
     options, verdict = poll.options, result.verdict
     winners = [labels.format_choice(options, choice) for choice, _ in verdict.answers[: verdict.winners or 1]]
-    reason = _fallen(poll, verdict) if verdict.case is ResultReason.DEFAULT else _answers(options, verdict)
+    reason = (
+        _format_default_win(poll, verdict)
+        if verdict.case is ResultReason.DEFAULT_OPTION_WON
+        else _format_winner_totals(options, verdict)
+    )
     if len(winners) > 1:
         names = join_and(*winners)
         return _Wording(
             Text("Elected: {answers}", answers=names), reason, Text("{answers} lead", answers=names)
         )
-    if is_advice(poll, result) and verdict.answers[0][1] is not None and _with_votes(verdict.answers[1:]):
-        reason = Text("{answers}.", answers=_others(options, verdict.answers, 1 + FOLLOWING))
-    label = _FAILED if verdict.case is ResultReason.NOT_ENOUGH else winners[0]
+    if (
+        is_advisory(poll, result)
+        and verdict.answers[0][1] is not None
+        and _drop_zero_totals(verdict.answers[1:])
+    ):
+        reason = Text(
+            "{answers}.", answers=_format_option_totals(options, verdict.answers, 1 + MAX_RUNNERS_UP)
+        )
+    label = _FAILED if verdict.case is ResultReason.LEADER_BELOW_THRESHOLD else winners[0]
     return _Wording(label, reason, Text("{answer} leads", answer=winners[0]))
 
 
-def _tied(poll: PollBase, result: PollResult) -> LazyText:
+def _format_tie(poll: PollBase, result: PollResult) -> LazyText:
     options = poll.options
     reason: list[LazyText] = [
-        Text("{answers}.", answers=_others(options, result.verdict.answers, 1 + FOLLOWING))
+        Text("{answers}.", answers=_format_option_totals(options, result.verdict.answers, 1 + MAX_RUNNERS_UP))
     ]
-    if is_advice(poll, result):
+    if is_advisory(poll, result):
         return reason[0]
     if result.winners:  # The tie is about the last seats.
         elected = join_and(*(labels.format_choice(options, choice) for choice in result.winners))
         reason.append(Text("Elected already: {answers}.", answers=elected))
-    if poll.purpose and to_draw(load_rules(poll.rules), options, result):
+    if poll.purpose and list_draw_pool(load_rules(poll.rules), options, result):
         reason.append(Text("A draw decides."))
-    elif not to_declare(load_rules(poll.rules), result):
+    elif not needs_determination(load_rules(poll.rules), result):
         reason.append(Text("Nobody breaks it."))
     return labels.join_sentences(*reason)
 
 
-def _too_few(verdict: Verdict) -> LazyText:
+def _format_low_turnout(verdict: Verdict) -> LazyText:
     match verdict.case:
         case ResultReason.WITHHELD:
             return Plural(
@@ -245,7 +262,7 @@ def _too_few(verdict: Verdict) -> LazyText:
                 voted=verdict.voted,
                 seats=verdict.seats,
             )
-        case ResultReason.QUORUM:
+        case ResultReason.NO_QUORUM:
             return Plural(
                 "{voted} of {seats} voted, {n} was needed.",
                 "{voted} of {seats} voted, {n} were needed.",
@@ -255,11 +272,11 @@ def _too_few(verdict: Verdict) -> LazyText:
             )
         case ResultReason.POSTPONED:
             return Text("Postponed: {n} of {voted} abstained.", n=verdict.abstained, voted=verdict.voted)
-        case ResultReason.GROUP_QUORUM if 0 < len(verdict.groups) <= NAMED:
+        case ResultReason.NO_GROUP_QUORUM if 0 < len(verdict.groups) <= MAX_NAMED_STAKEHOLDERS:
             return Text(
                 "Too few votes from {groups}.", groups=join_and(*map(StakeholderName, verdict.groups))
             )
-        case ResultReason.GROUP_QUORUM:
+        case ResultReason.NO_GROUP_QUORUM:
             return Plural(
                 "Too few votes from {n} stakeholder group.",
                 "Too few votes from {n} stakeholder groups.",
@@ -276,7 +293,7 @@ def _too_few(verdict: Verdict) -> LazyText:
             return Text("Nobody voted.")
 
 
-def _stopped(verdict: Verdict) -> LazyText:
+def _format_blocked(verdict: Verdict) -> LazyText:
     n, agreed = verdict.objections, verdict.yes
     if verdict.case is ResultReason.OBJECTED and agreed:
         return Plural(
@@ -297,14 +314,14 @@ def _stopped(verdict: Verdict) -> LazyText:
     return Plural("{n} person blocks it.", "{n} people block it.", n=n)
 
 
-def _yes_and_no(counts: Sequence[LazyText], *, withheld: bool) -> LazyText:
-    if withheld:
+def _format_yes_and_no(counts: Sequence[LazyText], *, is_withheld: bool) -> LazyText:
+    if is_withheld:
         return Text("The numbers are secret.")
     # Under an affiliation cap, a divided organisation may have no counted vote.
     return counts[0] if counts else Text("Yes: {yes}. No: {no}.", yes=0, no=0)
 
 
-def _agreed(verdict: Verdict) -> LazyText:
+def _format_agreement(verdict: Verdict) -> LazyText:
     sentences: list[LazyText] = []
     if verdict.settled:
         sentences.append(
@@ -320,8 +337,8 @@ def _agreed(verdict: Verdict) -> LazyText:
     return labels.join_sentences(*agreed, *(sentences or (Text("Nobody objects."),)))
 
 
-def _counts(verdict: Verdict, *, withheld: bool) -> tuple[LazyText, ...]:
-    if withheld or not (verdict.yes or verdict.no or verdict.abstained):
+def _format_counts(verdict: Verdict, *, is_withheld: bool) -> tuple[LazyText, ...]:
+    if is_withheld or not (verdict.yes or verdict.no or verdict.abstained):
         return ()
     if verdict.abstained:
         return (
@@ -332,8 +349,8 @@ def _counts(verdict: Verdict, *, withheld: bool) -> tuple[LazyText, ...]:
     return (Text("Yes: {yes}. No: {no}.", yes=verdict.yes, no=verdict.no),)
 
 
-def _groups_against(verdict: Verdict) -> LazyText:
-    if 0 < len(verdict.groups) <= NAMED:
+def _format_opposing_stakeholders(verdict: Verdict) -> LazyText:
+    if 0 < len(verdict.groups) <= MAX_NAMED_STAKEHOLDERS:
         names = join_and(*map(StakeholderName, verdict.groups))
         if verdict.by_majority:
             return Text("No majority in {groups}.", groups=names)
@@ -343,10 +360,10 @@ def _groups_against(verdict: Verdict) -> LazyText:
     return Text("Too few agreed in {missed} of {asked} groups.", missed=verdict.missed, asked=verdict.asked)
 
 
-def _answers(options: Sequence[str], verdict: Verdict) -> LazyText:
+def _format_winner_totals(options: Sequence[str], verdict: Verdict) -> LazyText:
     """Format the winner's total and the runners-up: "7 votes. Geneva 4, Lima 1"."""
     winner_total = verdict.answers[0][1]
-    if verdict.case is ResultReason.NOT_ENOUGH:
+    if verdict.case is ResultReason.LEADER_BELOW_THRESHOLD:
         return Plural(
             "{answer} has the most votes, {votes}, but {n} was needed.",
             "{answer} has the most votes, {votes}, but {n} were needed.",
@@ -354,7 +371,7 @@ def _answers(options: Sequence[str], verdict: Verdict) -> LazyText:
             answer=labels.format_choice(options, verdict.answers[0][0]),
             votes=winner_total or 0,
         )
-    runners_up = _with_votes(verdict.answers[verdict.winners or 1 :])
+    runners_up = _drop_zero_totals(verdict.answers[verdict.winners or 1 :])
     if verdict.preferred:
         votes, voted = {choice: votes for choice, votes, _ in verdict.preferred}, verdict.voted
         default_option = labels.format_choice(options, f"#{len(options)}")
@@ -367,20 +384,22 @@ def _answers(options: Sequence[str], verdict: Verdict) -> LazyText:
     if verdict.case is ResultReason.RANKED and not runners_up:
         return Text("There was no other answer.")
     if verdict.case is ResultReason.RANKED:
-        return Text("Then {answers}.", answers=_others(options, runners_up))
+        return Text("Then {answers}.", answers=_format_option_totals(options, runners_up))
     if verdict.case is ResultReason.MOST_POINTS:
         winner_text: LazyText = Plural("{n} point.", "{n} points.", n=winner_total or 0)
     else:
         winner_text = Plural("{n} vote.", "{n} votes.", n=winner_total or 0)
     if not runners_up:
         return winner_text
-    return labels.join_sentences(winner_text, Text("{answers}.", answers=_others(options, runners_up)))
+    return labels.join_sentences(
+        winner_text, Text("{answers}.", answers=_format_option_totals(options, runners_up))
+    )
 
 
-def _fallen(poll: PollBase, verdict: Verdict) -> LazyText:
+def _format_default_win(poll: PollBase, verdict: Verdict) -> LazyText:
     """Explain which requirement the strongest option missed against the default option."""
     choice, votes, against = verdict.preferred[0]
-    option, needed = labels.format_choice(poll.options, choice), quorum_of(verdict.seats)
+    option, needed = labels.format_choice(poll.options, choice), calculate_debian_quorum(verdict.seats)
     if votes < needed:
         return Plural(
             "{votes} prefer {answer}, {n} was needed.",
@@ -401,23 +420,23 @@ def _fallen(poll: PollBase, verdict: Verdict) -> LazyText:
     )
 
 
-def _with_votes(answers: Sequence[tuple[str, int | None]]) -> list[tuple[str, int | None]]:
-    return [(choice, number) for choice, number in answers if number != 0]
+def _drop_zero_totals(totals: Sequence[tuple[str, int | None]]) -> list[tuple[str, int | None]]:
+    return [(choice, number) for choice, number in totals if number != 0]
 
 
-def _others(
+def _format_option_totals(
     options: Sequence[str],
-    answers: Sequence[tuple[str, int | None]],
-    most: int = FOLLOWING,
-    name: Callable[[Sequence[str], str], LazyText] = labels.format_choice,
+    totals: Sequence[tuple[str, int | None]],
+    limit: int = MAX_RUNNERS_UP,
+    format_name: Callable[[Sequence[str], str], LazyText] = labels.format_choice,
 ) -> LazyText:
     """Format options with their totals, separated by commas: "Geneva 4, Lima 1 and 2 more"."""
     text: LazyText | None = None
-    answers = _with_votes(answers) or answers
-    for choice, number in answers[:most]:
-        option = name(options, choice)
+    totals = _drop_zero_totals(totals) or totals
+    for choice, number in totals[:limit]:
+        option = format_name(options, choice)
         entry = option if number is None else Text("{answer} {n}", answer=option, n=number)
         text = entry if text is None else Text("{before}, {answer}", before=text, answer=entry)
     assert text is not None, "answers to name"
-    omitted = len(answers) - most
+    omitted = len(totals) - limit
     return Text("{answers} and {n} more", answers=text, n=omitted) if omitted > 0 else text

@@ -6,75 +6,89 @@ from collections.abc import Sequence
 
 from bot.blocks import Block, ButtonRow, FieldList, Paragraph, StatusLine
 from bot.framework import buttons
-from bot.i18n import LazyText, Text, TextList, join_and, verbatim
+from bot.i18n import LazyText, Text, TextList, join_and, verbatim_text
 from bot.i18n.catalog import get_native_name
 from bot.rendering.phrases import join_lines
 from bot.rendering.role_labels import capitalize_first
-from commands.polls.views.labels import make_poll_button, option
+from commands.polls.views.labels import format_option, make_poll_button
 from storage.polls.polls import PollBase
-from storage.polls.translations import Said
+from storage.polls.translations import PollTranslation
 
-_ROOM = 2000
+_MAX_CHAT_LENGTH = 2000
 """The most characters, in all languages together, that the details show in a chat."""
 
 
-def listed(answers: Sequence[str]) -> TextList:
+def format_untranslated_options(options: Sequence[str]) -> TextList:
     """List options as they were entered, without translating them for the viewer."""
-    return join_and(*(option(str(label)) for label in answers))
+    return join_and(*(format_option(str(label)) for label in options))
 
 
-def in_each_language(poll: PollBase, *, whole: bool = False) -> FieldList:
+def render_translations(poll: PollBase, *, in_full: bool = False) -> FieldList:
     """Render the original text and each translation, labelled with its language.
 
     Unless `in_full` is set, the background and then the options are left out to fit a chat message.
     """
     translations = poll.translated
     has_background = any(text["text"] for text in translations.values())
-    original = Said(
+    original = PollTranslation(
         question=str(poll.question), options=poll.options, text=str(poll.text) if has_background else ""
     )
     names: list[LazyText] = [Text("First text, which counts")]
-    names += (verbatim(capitalize_first(get_native_name(language))) for language in translations)
+    names += (verbatim_text(capitalize_first(get_native_name(language))) for language in translations)
     texts = [original, *translations.values()]
-    if not whole and _length(texts) > _ROOM:
-        texts = [Said(question=text["question"], options=text["options"], text="") for text in texts]
-    if not whole and _length(texts) > _ROOM:
-        texts = [Said(question=text["question"], options=(), text="") for text in texts]
-    return FieldList(tuple(zip(names, map(_said, texts), strict=True)))
+    if not in_full and _count_characters(texts) > _MAX_CHAT_LENGTH:
+        texts = [
+            PollTranslation(question=text["question"], options=text["options"], text="") for text in texts
+        ]
+    if not in_full and _count_characters(texts) > _MAX_CHAT_LENGTH:
+        texts = [PollTranslation(question=text["question"], options=(), text="") for text in texts]
+    return FieldList(tuple(zip(names, map(_format_translation, texts), strict=True)))
 
 
-def _length(texts: Sequence[Said]) -> int:
+def _count_characters(texts: Sequence[PollTranslation]) -> int:
     return sum(len("".join((text["question"], *text["options"], text["text"]))) for text in texts)
 
 
-def _said(text: Said) -> LazyText:
-    question: LazyText = verbatim(text["question"])
+def _format_translation(text: PollTranslation) -> LazyText:
+    question: LazyText = verbatim_text(text["question"])
     if text["options"]:
-        question = Text("{question} {answers}", question=text["question"], answers=listed(text["options"]))
-    return join_lines(question, verbatim(text["text"])) if text["text"] else question
+        question = Text(
+            "{question} {answers}",
+            question=text["question"],
+            answers=format_untranslated_options(text["options"]),
+        )
+    return join_lines(question, verbatim_text(text["text"])) if text["text"] else question
 
 
-def saved(poll: PollBase, said: Said, language: str, *, is_new: bool) -> tuple[Block, ...]:
+def render_translation_saved(
+    poll: PollBase, translation: PollTranslation, language: str, *, is_new: bool
+) -> tuple[Block, ...]:
     """Render the confirmation of a saved translation, with an undo button if it is new."""
-    blocks: list[Block] = [StatusLine(Text("Saved:"), _in(said, language))]
-    if said["options"]:
-        blocks.append(Paragraph(Text("Answers: {answers}.", answers=listed(said["options"]))))
+    blocks: list[Block] = [StatusLine(Text("Saved:"), _format_question_with_language(translation, language))]
+    if translation["options"]:
+        blocks.append(
+            Paragraph(
+                Text("Answers: {answers}.", answers=format_untranslated_options(translation["options"]))
+            )
+        )
     target = ("group", str(poll.group_id)), ("poll", poll.key), ("language", language), ("question", "-")
     if is_new and (undo := buttons.make_inverse_buttons("poll translate", *target)):
         blocks.append(ButtonRow(undo))
     return tuple(blocks)
 
 
-def taken_away(said: Said, language: str) -> tuple[Block, ...]:
+def render_translation_removed(translation: PollTranslation, language: str) -> tuple[Block, ...]:
     """Render the confirmation that one translation was removed."""
-    return (StatusLine(Text("Removed:"), _in(said, language)),)
+    return (StatusLine(Text("Removed:"), _format_question_with_language(translation, language)),)
 
 
-def _in(said: Said, language: str) -> LazyText:
-    return Text("{question} ({language})", question=said["question"], language=get_native_name(language))
+def _format_question_with_language(translation: PollTranslation, language: str) -> LazyText:
+    return Text(
+        "{question} ({language})", question=translation["question"], language=get_native_name(language)
+    )
 
 
-def removed(poll: PollBase) -> tuple[Block, ...]:
+def render_translations_cleared(poll: PollBase) -> tuple[Block, ...]:
     """Render the notice that an edit has removed all of a poll's translations."""
     add = make_poll_button(poll, Text("Add translation"), "poll translate")
     return Paragraph(Text("The translations are removed. Please add them again.")), ButtonRow((add,))

@@ -16,31 +16,31 @@ from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.signature import get_signature
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons, render_ended, undo_conflict_error
-from bot.i18n import Text, verbatim
+from bot.i18n import Text, verbatim_text
 from bot.i18n.input_words import compile_localized
 from bot.models.audit_chain import format_timestamp
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.models.members import Role
-from bot.parse.matchers import ME
-from bot.parse.member_names import several_called
+from bot.parse.matchers import SELF_KEYWORDS
+from bot.parse.member_names import format_ambiguous_name
 from commands.rotation import views
-from commands.rotation.commands import BADGE, Create, End
+from commands.rotation.commands import PLATFORM_ROLE_LABEL, CreateRotation, EndRotation
 from commands.rotation.handlers import platform_role
-from commands.rotation.handlers.participants import update_roles
+from commands.rotation.handlers.participants import update_temporary_roles
 from commands.rotation.handlers.planning import (
     FINISH_JOB,
     OFFER_JOB,
     START_JOB,
-    busy,
-    cancel_timers,
-    first_time,
-    read_state,
+    cancel_turn_preparation,
+    find_first_start,
+    get_busy_participants,
+    load_rotation_state,
     update_turns,
 )
-from commands.rotation.permissions import must_run
-from commands.rotation.rules.confirmation import ASKED, backup_asked
+from commands.rotation.permissions import require_active
+from commands.rotation.rules.confirmation import NOTICE_PERIOD, get_backup_request_time
 from commands.rotation.rules.order import FutureTurn
-from commands.rotation.rules.role_input import at_the_hour
+from commands.rotation.rules.role_input import apply_start_hour
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.db import short_ids
@@ -51,18 +51,18 @@ from storage.groups.groups import StakeholderGroup
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.rotation import rotations, turns
-from storage.rotation.rotations import Rotation, joined
+from storage.rotation.rotations import Rotation, format_numbers
 from storage.rotation.turns import AssigneeStatus, TurnStatus
 from storage.session import UnitOfWork
 
-MOST_ROTAS = 20
+MAX_ROTATIONS = 20
 """The maximum number of active rotations in one group."""
-_BEFORE_MENTION = r"\s+(?:(?:{and}|&)\s+)?(?=<?@)"
-SHOWN = 4
+_MENTION_SEPARATOR = r"\s+(?:(?:{and}|&)\s+)?(?=<?@)"
+PREVIEW_TURNS = 4
 """The number of turns that the preview and the confirmation of a new rotation show."""
 
 
-def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
+def create_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) -> Reply:
     """Create a rotation and plan its first turns.
 
     A submitted form first shows a preview of the turns. A typed command starts the rotation at once.
@@ -72,26 +72,30 @@ def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
             confirmed a second one.
     """
     tx, group = ctx.tx, ctx.group
-    rotation, active = _new(ctx, command), rotations.list_active(tx, group.id)
-    if len(active) >= MOST_ROTAS:
-        raise CommandError(Text("This group has {most} rotations. End one of them first.", most=MOST_ROTAS))
+    rotation, active = _make_rotation(ctx, command), rotations.list_active(tx, group.id)
+    if len(active) >= MAX_ROTATIONS:
+        raise CommandError(
+            Text("This group has {most} rotations. End one of them first.", most=MAX_ROTATIONS)
+        )
     duplicate = next(
         (other for other in active if normalize_name(other.role) == normalize_name(rotation.role)), None
     )
     if duplicate is not None and not command.sure:
-        text = Text("This role rotates already, {rhythm}.", rhythm=Recurrence(duplicate.rule).words())
+        text = Text("This role rotates already, {rhythm}.", rhythm=Recurrence(duplicate.rule).describe())
         anyway = Text("Start a second one"), "yes"
         raise CommandError(
             text,
-            faults=(FieldError("sure", text, (anyway,)),),
-            buttons=(views.ends(group.id, duplicate.key),),
+            field_errors=(FieldError("sure", text, (anyway,)),),
+            buttons=(views.make_end_button(group.id, duplicate.key),),
         )
     if ctx.request.source is RequestSource.FORM and not command.sure:
-        draft = drafts.save_draft(ctx, get_signature(Create), {**ctx.request.given, "sure": "yes"})
-        rotation.seed = _seed(draft)  # A web form had no draft until now.
+        draft = drafts.save_draft(
+            ctx, get_signature(CreateRotation), {**ctx.request.arguments, "sure": "yes"}
+        )
+        rotation.seed = _derive_seed(draft)  # A web form had no draft until now.
         rotation.id = 0  # A preview is not stored. Queries need an id, and this one matches no turn.
-        return Reply(views.preview(rotation.role, _first_turns(ctx, rotation), draft))
-    rotation.number = short_ids.next_number(tx, group.id, "rota")
+        return Reply(views.render_preview(rotation.role, _preview_turns(ctx, rotation), draft))
+    rotation.number = short_ids.allocate_number(tx, group.id, "rota")
     tx.save(rotation)
     audit.log_event(
         ctx,
@@ -100,21 +104,31 @@ def create(ctx: CommandContext[UnitOfWork], command: Create) -> Reply:
         {
             "role": rotation.role,
             "rule": rotation.rule,
-            "zone": group.zone,
+            "zone": group.timezone,
             "first": format_timestamp(rotation.anchor),
             "share": rotation.share,
-            "pool": [] if rotation.people else list(command.pool),
-            "holders": rotation.holders,
+            "pool": [] if rotation.participants else list(command.pool),
+            "holders": rotation.holders_per_turn,
             "seed": rotation.seed,
-            **({"people": [*rotations.numbers(rotation.people)]} if rotation.people else {}),
+            **(
+                {"people": [*rotations.parse_numbers(rotation.participants)]} if rotation.participants else {}
+            ),
         },
     )
     update_turns(ctx, rotation.id)
-    has_stakeholders = not rotation.people and bool(groups.list_open_stakeholders(tx, group.id))
-    return Reply(views.started(rotation, turns.of_rota(tx, rotation.id)[:SHOWN], speaks=has_stakeholders))
+    has_stakeholders = not rotation.participants and bool(groups.list_open_stakeholders(tx, group.id))
+    return Reply(
+        views.render_started(
+            rotation,
+            turns.list_for_rotation(tx, rotation.id)[:PREVIEW_TURNS],
+            has_stakeholders=has_stakeholders,
+        )
+    )
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_rotation_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Adapt the form for a new rotation to the group and the platform.
 
     The sharing rule is left out if there are no stakeholder groups. On platforms with a role picker, a
@@ -123,24 +137,24 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
     stakeholders = groups.list_open_stakeholders(ctx.tx, ctx.group.id)
     omitted = set() if stakeholders else {"share"}
     role_fields: tuple[FormField, ...] = ()
-    if ctx.request.known.picks_roles:  # A modal has room for only five fields.
+    if ctx.request.platform_info.has_role_picker:  # A modal has room for only five fields.
         omitted.add("share")
-        role_fields = (FormField("badge roles", BADGE, FieldType.ROLES),)
+        role_fields = (FormField("badge roles", PLATFORM_ROLE_LABEL, FieldType.ROLES),)
     fields = tuple(field for field in form.fields if field.name not in omitted)
     return replace(form, fields=(*fields, *role_fields))
 
 
-def _new(ctx: CommandContext[UnitOfWork], command: Create) -> Rotation:
+def _make_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) -> Rotation:
     """Build an unsaved rotation from the command's arguments, raising `CommandError` if they are invalid."""
-    timezone, starts, recurrence = ctx.group.zone, command.starts or ctx.now, command.every
+    timezone, starts, recurrence = ctx.group.timezone, command.starts or ctx.now, command.every
     if command.starts:
-        recurrence = at_the_hour(recurrence, starts, ctx.now, ctx.locale.zone, timezone)
-    anchor = first_time(recurrence, timezone, starts, ctx.now)
+        recurrence = apply_start_hour(recurrence, starts, ctx.now, ctx.locale.timezone, timezone)
+    anchor = find_first_start(recurrence, timezone, starts, ctx.now)
     if anchor is None:
         raise invalid_argument("every", Text("This date never comes."))
     draft = ctx.request.draft
-    role_address, role_name = platform_role.chosen(ctx, command.badge)
-    stakeholder_ids, participants = _pool(ctx, command.pool)
+    role_address, role_name = platform_role.resolve_platform_role(ctx, command.badge)
+    stakeholder_ids, participants = _resolve_pool(ctx, command.pool)
     return Rotation(
         key=ctx.generate_key(),
         group_id=ctx.group.id,
@@ -148,29 +162,29 @@ def _new(ctx: CommandContext[UnitOfWork], command: Create) -> Rotation:
         role=command.role,
         rule=anchor_recurrence(recurrence, timezone, anchor).rule,
         anchor=anchor,
-        pool=joined(stakeholder_ids),
-        people=joined(participants),
+        pool=format_numbers(stakeholder_ids),
+        participants=format_numbers(participants),
         share=command.share,
-        holders=command.holders,
+        holders_per_turn=command.holders,
         created_at=ctx.now,
-        badge=role_address,
-        badge_name=role_name,
-        seed=_seed(draft) if draft else ctx.generate_seed(),
+        platform_role=role_address,
+        platform_role_name=role_name,
+        seed=_derive_seed(draft) if draft else ctx.generate_seed(),
     )
 
 
-def _seed(draft: str) -> str:
+def _derive_seed(draft: str) -> str:
     """Derive the seed from the draft's key, so that the rotation starts in the order that was previewed."""
     return sha256(draft.encode()).hexdigest()[:32]
 
 
-def _pool(ctx: CommandContext[UnitOfWork], names: tuple[str, ...]) -> tuple[list[int], list[int]]:
+def _resolve_pool(ctx: CommandContext[UnitOfWork], names: tuple[str, ...]) -> tuple[list[int], list[int]]:
     """Resolve names to stakeholder group ids and participant numbers. At least one list is empty."""
     stakeholders, participants = dict[int, None](), dict[int, None]()
-    for name in (part for text in names for part in compile_localized(_BEFORE_MENTION).split(text)):
-        candidate = _who(ctx, name)
+    for name in (part for text in names for part in compile_localized(_MENTION_SEPARATOR).split(text)):
+        candidate = _resolve_name(ctx, name)
         if isinstance(candidate, Member):
-            if not candidate.votes or candidate.role is Role.OBSERVER or not candidate.is_present:
+            if not candidate.can_vote or candidate.role is Role.OBSERVER or not candidate.is_active:
                 raise invalid_argument(
                     "pool", Text("{name} cannot vote here, and so takes no turns.", name=candidate.name)
                 )
@@ -182,78 +196,86 @@ def _pool(ctx: CommandContext[UnitOfWork], names: tuple[str, ...]) -> tuple[list
     return [*stakeholders], [*participants]
 
 
-def _who(ctx: CommandContext[UnitOfWork], name: str) -> StakeholderGroup | Member:
+def _resolve_name(ctx: CommandContext[UnitOfWork], name: str) -> StakeholderGroup | Member:
     """Resolve a name to a member or a stakeholder group.
 
     Stakeholder groups also match on part of their name, so a member takes precedence over a partial match.
     """
     tx, group = ctx.tx, ctx.group
-    search_name = f"#{ctx.membership.number}" if normalize_name(name) in ME else name
+    search_name = f"#{ctx.membership.number}" if normalize_name(name) in SELF_KEYWORDS else name
     is_stakeholder = any(
-        candidate.folded == normalize_name(name) for candidate in groups.list_open_stakeholders(tx, group.id)
+        candidate.normalized_name == normalize_name(name)
+        for candidate in groups.list_open_stakeholders(tx, group.id)
     )
     rows = (
         ()
         if is_stakeholder
-        else tx.find_named(group.id, search_name, ctx.request.known.mentions.get(name), member=True)
+        else tx.list_matching_people(
+            group.id, search_name, ctx.request.platform_info.mentions.get(name), members_only=True
+        )
     )
     if len(rows) > 1:
-        raise invalid_argument("pool", several_called(ctx, name, rows))
-    if rows and (member := memberships.find_member(tx, rows[0].seat_id or 0)) is not None:
+        raise invalid_argument("pool", format_ambiguous_name(ctx, name, rows))
+    if rows and (member := memberships.find_member(tx, rows[0].membership_id or 0)) is not None:
         return member
     if rows or not groups.list_open_stakeholders(tx, group.id):
         raise invalid_argument(
             "pool", Text("{name} is not a member of {group}.", name=name, group=group.name)
         )
     try:
-        stakeholder: StakeholderGroup = ctx.registry.entities["stakeholder"].find(ctx, name, False)
+        stakeholder: StakeholderGroup = ctx.registry.entities["stakeholder"].get(ctx, name, False)
     except CommandError as refusal:
         raise invalid_argument("pool", refusal.text) from refusal
     return stakeholder
 
 
-def _first_turns(ctx: CommandContext[UnitOfWork], rota: Rotation) -> list[views.PreviewTurn]:
+def _preview_turns(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> list[views.PreviewTurn]:
     """Return the start times and holders of the first turns, without storing anything."""
-    state, dates = read_state(ctx.tx, rota, ctx.now), [rota.anchor]
-    while len(dates) <= SHOWN:
-        after = find_next_occurrence(Recurrence(rota.rule), ctx.group.zone, dates[-1], rota.anchor)
+    state, dates = load_rotation_state(ctx.tx, rotation, ctx.now), [rotation.anchor]
+    while len(dates) <= PREVIEW_TURNS:
+        after = find_next_occurrence(
+            Recurrence(rotation.rule), ctx.group.timezone, dates[-1], rotation.anchor
+        )
         if after is None:
             break
         dates.append(after)
     upcoming = [
-        FutureTurn(starts=starts, busy=busy(state.beside(starts, ends))) for starts, ends in pairwise(dates)
+        FutureTurn(starts_at=starts, busy=get_busy_participants(state.list_overlapping(starts, ends)))
+        for starts, ends in pairwise(dates)
     ]
     return [
-        (turn.starts, tuple(state.members[holder.number].name for holder in assigned.holders))
-        for turn, assigned in zip(upcoming, state.planned(upcoming), strict=True)
+        (turn.starts_at, tuple(state.members[holder.number].name for holder in assigned.holders))
+        for turn, assigned in zip(upcoming, state.plan_future_turns(upcoming), strict=True)
     ]
 
 
-def end(ctx: CommandContext[UnitOfWork], command: End) -> Reply:
+def end_rotation(ctx: CommandContext[UnitOfWork], command: EndRotation) -> Reply:
     """End a rotation: cancel its upcoming turns, finish the current one, and notify their holders."""
     rotation, tx, now = command.rota, ctx.tx, ctx.now
-    must_run(ctx, rotation)
-    all_turns = turns.of_rota(tx, rotation.id)
+    require_active(ctx, rotation)
+    all_turns = turns.list_for_rotation(tx, rotation.id)
     answered = {AssigneeStatus.CONFIRMED, AssigneeStatus.DECLINED}.intersection(
-        assignee.state for turn in all_turns for assignee in turn.people
+        assignee.state for turn in all_turns for assignee in turn.assignees
     )
     if ctx.is_undo and answered:
-        raise undo_expired_error(Text("Somebody has answered."), views.ends(rotation.group_id, rotation.key))
+        raise undo_expired_error(
+            Text("Somebody has answered."), views.make_end_button(rotation.group_id, rotation.key)
+        )
     audit_seq = audit.log_event(ctx, "rota.ended", rotation, reason=command.reason)
     rotation.ended = True
     for turn in all_turns:
-        if turn.is_ahead:
-            cancel_timers(ctx, turn)
-            turns.to_change(tx, turn.id, now).state = TurnStatus.CANCELLED
+        if turn.is_upcoming:
+            cancel_turn_preparation(ctx, turn)
+            turns.edit_turn(tx, turn.id, now).state = TurnStatus.CANCELLED
         elif turn.state == TurnStatus.RUNNING:
             outbox.cancel_jobs(tx, FINISH_JOB, turn.key)
-            row = turns.to_change(tx, turn.id, now)
-            row.state, row.ends_at = TurnStatus.OVER, now
-            audit.log_event(ctx, "turn.ended", turn, by=None)
-    update_roles(ctx, rotation.group_id)
+            row = turns.edit_turn(tx, turn.id, now)
+            row.state, row.ends_at = TurnStatus.ENDED, now
+            audit.log_event(ctx, "turn.ended", turn, actor=None)
+    update_temporary_roles(ctx, rotation.group_id)
     if ctx.is_undo:
-        return Reply.of(Text("This rotation has ended."))
-    stopped = [turn for turn in all_turns if turn.is_ahead or turn.state == TurnStatus.RUNNING]
+        return Reply.from_text(Text("This rotation has ended."))
+    stopped = [turn for turn in all_turns if turn.is_upcoming or turn.state == TurnStatus.RUNNING]
     asked = {
         assignee.participant
         for turn in stopped
@@ -265,24 +287,24 @@ def end(ctx: CommandContext[UnitOfWork], command: End) -> Reply:
     )
     undo = make_undo_buttons(
         ctx,
-        End,
+        EndRotation,
         rota=rotation.id,
         seq=audit_seq,
         turns=[(turn.id, turn.state, turn.ends_at) for turn in stopped],
     )
     description = Text(
-        "{role}, {rhythm}.", role=verbatim(rotation.role), rhythm=Recurrence(rotation.rule).words()
+        "{role}, {rhythm}.", role=verbatim_text(rotation.role), rhythm=Recurrence(rotation.rule).describe()
     )
     return Reply(render_ended(Text("This rotation has ended."), description, command.reason, undo))
 
 
-def resume(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def resume_rotation(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo the end of a rotation, restoring its turns with their holders and confirmations.
 
     Raises:
         CommandError: A new rotation has been created for the same role in the meantime.
     """
-    tx, rotation = ctx.tx, rotations.get_by_id(ctx.tx, before["rota"])
+    tx, rotation = ctx.tx, rotations.get_by_id(ctx.tx, undo_data["rota"])
     if any(
         other.created_at > ctx.now - UNDO_PERIOD and other.role == rotation.role
         for other in rotations.list_active(tx, rotation.group_id)
@@ -290,8 +312,8 @@ def resume(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
         raise undo_conflict_error()
     rotation.ended = False
     audit.log_event(ctx, "rota.resumed", rotation)
-    for turn_id, state, ends_at in before["turns"]:
-        row = turns.to_change(tx, turn_id, ctx.now)
+    for turn_id, state, ends_at in undo_data["turns"]:
+        row = turns.edit_turn(tx, turn_id, ctx.now)
         row.state, row.ends_at = TurnStatus(state), datetime.fromisoformat(ends_at)
         turn = turns.get_by_id(tx, turn_id)
         if state == TurnStatus.RUNNING:
@@ -299,12 +321,12 @@ def resume(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
             continue
         outbox.schedule_job(tx, START_JOB, turn.key, turn.starts_at)
         offer_at = (
-            turn.starts_at - ASKED
+            turn.starts_at - NOTICE_PERIOD
             if state == TurnStatus.PLANNED
-            else backup_asked(turn.starts_at, ctx.now, turn.zone)
+            else get_backup_request_time(turn.starts_at, ctx.now, turn.timezone)
         )
         outbox.schedule_job(tx, OFFER_JOB, turn.key, max(offer_at, ctx.now))
     update_turns(ctx, rotation.id)
-    update_roles(ctx, rotation.group_id)
-    change_notices.retract_change_notice(tx, rotation.group_id, before["seq"], ctx.now)
-    return Reply.of(Text("The rotation goes on."))
+    update_temporary_roles(ctx, rotation.group_id)
+    change_notices.retract_change_notice(tx, rotation.group_id, undo_data["seq"], ctx.now)
+    return Reply.from_text(Text("The rotation goes on."))

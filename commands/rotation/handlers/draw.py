@@ -11,37 +11,37 @@ from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
 from bot.models.random_draw import draw_order
-from bot.parse.draw_sources import announcing, are_numbers, read_sources
-from commands.rotation.commands import Draw
-from commands.rotation.handlers.planning import read_state, update_turns
+from bot.parse.draw_sources import are_source_numbers, make_announcement_example, parse_sources
+from commands.rotation.commands import DrawOrder
+from commands.rotation.handlers.planning import load_rotation_state, update_turns
 from commands.rotation.notifications import DRAW_MESSAGE, render_current_draw
-from commands.rotation.permissions import must_run
+from commands.rotation.permissions import require_active
 from commands.rotation.rules.draw import apply_affiliation_limit, split_lines
 from storage import audit
 from storage.db.normalize import confusable_skeleton
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import memberships
-from storage.rotation.rotations import Rotation, joined, numbers
+from storage.rotation.rotations import Rotation, format_numbers, parse_numbers
 from storage.session import UnitOfWork
 
-MOST_POOL = 100
+MAX_DRAW_POOL = 100
 """The maximum number of members in a draw, whose names are all published."""
 
 
-def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
+def draw_rotation_order(ctx: CommandContext[UnitOfWork], command: DrawOrder) -> Reply:
     """Announce the public sources of a draw, or perform it once their numbers are known.
 
     The announcement fixes the pool and the affiliation limit, so that neither can be chosen to suit the
     numbers. Both steps are posted in the group's channels.
     """
     rotation, tx = command.rota, ctx.tx
-    must_run(ctx, rotation)
-    values = read_sources(command.sources)
+    require_active(ctx, rotation)
+    values = parse_sources(command.sources)
     announced = () if rotation.draw_values else split_lines(rotation.draw_sources)
-    if are_numbers(values, announced, announcing(f"/rota draw {rotation.short}")):
-        pool = numbers(rotation.draw_pool)
-        if command.per_organisation not in (0, rotation.draw_limit):
+    if are_source_numbers(values, announced, make_announcement_example(f"/rota draw {rotation.short_id}")):
+        pool = parse_numbers(rotation.draw_pool)
+        if command.per_organisation not in (0, rotation.affiliation_limit):
             raise invalid_argument(
                 "per_organisation", Text("A limit is announced with the sources, before their numbers.")
             )
@@ -49,17 +49,17 @@ def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
             rotation, [pool[position - 1] for position in draw_order(values, len(pool))]
         )
         audit.log_event(ctx, "rota.drawn", rotation, {"values": list(values), "order": list(drawn)})
-        rotation.draw_values, rotation.drawn = "\n".join(values), joined(drawn)
+        rotation.draw_values, rotation.drawn_order = "\n".join(values), format_numbers(drawn)
         update_turns(ctx, rotation.id)
     else:
-        pool = tuple(member.number for member in read_state(tx, rotation, ctx.now).taking_part)
+        pool = tuple(member.number for member in load_rotation_state(tx, rotation, ctx.now).active_members)
         if not pool:
             raise CommandError(Text("Nobody takes part in this rotation yet."))
-        if len(pool) > MOST_POOL:
-            raise CommandError(Text("At most {most} people can take part in a draw.", most=MOST_POOL))
+        if len(pool) > MAX_DRAW_POOL:
+            raise CommandError(Text("At most {most} people can take part in a draw.", most=MAX_DRAW_POOL))
         limit, affiliations = (
             command.per_organisation,
-            _too_many(tx, rotation, pool, command.per_organisation),
+            _list_over_limit(tx, rotation, pool, command.per_organisation),
         )
         facts: dict[str, AuditValue] = {"pool": list(pool), "sources": list(values)}
         if limit:
@@ -69,17 +69,24 @@ def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
             }
         audit.log_event(ctx, "rota.draw_announced", rotation, facts)
         # The order of an earlier draw applies until this one is complete.
-        rotation.draw_pool, rotation.draw_sources, rotation.draw_values = joined(pool), "\n".join(values), ""
-        rotation.draw_limit, rotation.draw_together = limit, "\n".join(map(joined, affiliations))
+        rotation.draw_pool, rotation.draw_sources, rotation.draw_values = (
+            format_numbers(pool),
+            "\n".join(values),
+            "",
+        )
+        rotation.affiliation_limit, rotation.draw_affiliations = (
+            limit,
+            "\n".join(map(format_numbers, affiliations)),
+        )
     for channel in groups.list_channel_addresses(tx, rotation.group_id):
         outbox.enqueue_message(tx, DRAW_MESSAGE, rotation.key, channel, ctx.now)
     return Reply(render_current_draw(tx, rotation))
 
 
-def _too_many(tx: UnitOfWork, rota: Rotation, pool: Sequence[int], limit: int) -> list[list[int]]:
+def _list_over_limit(tx: UnitOfWork, rotation: Rotation, pool: Sequence[int], limit: int) -> list[list[int]]:
     """List the participants of each organisation that has more than `limit` members in the pool."""
     by_affiliation: defaultdict[str, list[int]] = defaultdict(list)
     for number in pool if limit else ():
-        if (member := memberships.find_by_number(tx, rota.group_id, number)) and member.affiliation:
+        if (member := memberships.find_by_number(tx, rotation.group_id, number)) and member.affiliation:
             by_affiliation[confusable_skeleton(member.affiliation)].append(member.number)
     return [affiliated for affiliated in by_affiliation.values() if len(affiliated) > limit]

@@ -12,20 +12,20 @@ from bot.i18n import LazyText, Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
 from commands.rotation import views
-from commands.rotation.commands import Leave, Override
+from commands.rotation.commands import OptOutOfRotation, OverrideTurn
 from commands.rotation.handlers import platform_role
 from commands.rotation.handlers.planning import (
     FINISH_JOB,
     OFFER_JOB,
-    cancel_timers,
-    fix_holders,
-    takes_part,
+    cancel_turn_preparation,
+    is_taking_part,
+    lock_in_holders,
     update_turns,
 )
-from commands.rotation.lookup import find_member, member_of
-from commands.rotation.notifications import tell_coordinators
-from commands.rotation.permissions import may_override, must_run
-from commands.rotation.rules.confirmation import DAY, without_answer
+from commands.rotation.lookup import get_available_member, get_pool_member
+from commands.rotation.notifications import notify_coordinators
+from commands.rotation.permissions import require_active, require_can_override
+from commands.rotation.rules.confirmation import DAY, list_replaceable_holders
 from commands.rotation.rules.role_input import FACILITATOR
 from storage import audit
 from storage.account import change_notices, delivery_log, notifications
@@ -33,25 +33,28 @@ from storage.engine import outbox
 from storage.members import memberships
 from storage.rotation import pools, rotations, turns
 from storage.rotation.rotations import Rotation
-from storage.rotation.turns import Assignee, AssigneeStatus, Turn, TurnStatus
+from storage.rotation.turns import AssigneeStatus, Turn, TurnAssignee, TurnStatus
 from storage.session import UnitOfWork
 
 
-def _cannot_change(ctx: CommandContext[UnitOfWork], rota: Rotation) -> CommandError:
+def _make_fixed_pool_error(ctx: CommandContext[UnitOfWork], rotation: Rotation) -> CommandError:
     """Build the error that a rotation's schedule and pool are fixed, which keeps its order verifiable."""
     text = Text(
         "To change its days or who takes turns, a coordinator ends this rotation and sets up a new one."
     )
-    buttons = (views.ends(rota.group_id, rota.key), views.set_up(rota.group_id))
+    buttons = (
+        views.make_end_button(rotation.group_id, rotation.key),
+        views.make_create_button(rotation.group_id),
+    )
     return CommandError(text, buttons=buttons if ctx.is_coordinator else ())
 
 
-def override(ctx: CommandContext[UnitOfWork], command: Override) -> Reply:
+def override_turn(ctx: CommandContext[UnitOfWork], command: OverrideTurn) -> Reply:
     """Assign a turn to a member of the coordinator's choice, or skip it if no member is named."""
     turn, tx, now = command.turn, ctx.tx, ctx.now
-    may_override(ctx, turn)
-    member = find_member(ctx, turn, command.who) if command.who else None
-    former = turn.holders if member is None else _replaced_holders(ctx, turn, command.instead)
+    require_can_override(ctx, turn)
+    member = get_available_member(ctx, turn, command.who) if command.who else None
+    former = turn.holders if member is None else _list_replaced_holders(ctx, turn, command.instead)
     old_numbers, new_number = [holder.participant for holder in former], member.number if member else 0
     audit.log_event(
         ctx, "turn.overridden", turn, {"was": list(old_numbers), "now": new_number}, reason=command.reason
@@ -59,57 +62,59 @@ def override(ctx: CommandContext[UnitOfWork], command: Override) -> Reply:
     for holder in former:
         turns.release_assignee(tx, holder, AssigneeStatus.OVERRIDDEN, now)
     if member is not None:
-        fix_holders(ctx, turn)
-        turns.assign(tx, turn, member.held, AssigneeStatus.ASKED, now)
+        lock_in_holders(ctx, turn)
+        turns.assign_turn(tx, turn, member.as_holder, AssigneeStatus.ASKED, now)
     else:
-        cancel_timers(ctx, turn)
+        cancel_turn_preparation(ctx, turn)
         outbox.cancel_jobs(tx, FINISH_JOB, turn.key)
-        row = turns.to_change(tx, turn.id, now)
-        row.state, row.deputy = TurnStatus.SKIPPED, 0
+        row = turns.edit_turn(tx, turn.id, now)
+        row.state, row.backup_number = TurnStatus.SKIPPED, 0
     delivery_log.wake_participants(
         tx, turn.group_id, {*old_numbers, new_number} - {ctx.membership.number}, now
     )
     if turn.state == TurnStatus.RUNNING:
-        update_roles(ctx, turn.group_id)
-    update_turns(ctx, turn.rota_id)
-    return Reply.of(views.overridden(turn, member.name if member else ""))
+        update_temporary_roles(ctx, turn.group_id)
+    update_turns(ctx, turn.rotation_id)
+    return Reply.from_text(views.format_overridden(turn, member.name if member else ""))
 
 
-def _replaced_holders(
+def _list_replaced_holders(
     ctx: CommandContext[UnitOfWork], turn: Turn, instead: PersonRef | None
-) -> list[Assignee]:
+) -> list[TurnAssignee]:
     """List the holders who lose the turn to the new one. It is empty if the turn has a vacancy."""
     if instead is None:
-        holders_per_turn = rotations.get_by_id(ctx.tx, turn.rota_id).holders
+        holders_per_turn = rotations.get_by_id(ctx.tx, turn.rotation_id).holders_per_turn
         return turn.holders[:1] if len(turn.holders) >= holders_per_turn else []
-    member = memberships.find_member(ctx.tx, instead.seat_id) if instead.seat_id is not None else None
-    holder = turn.holder(member.number) if member else None
+    member = (
+        memberships.find_member(ctx.tx, instead.membership_id) if instead.membership_id is not None else None
+    )
+    holder = turn.find_holder(member.number) if member else None
     if holder is None:
         raise CommandError(Text("{name} does not have this turn.", name=instead.name))
     return [holder]
 
 
-def leave(ctx: CommandContext[UnitOfWork], command: Leave) -> Reply:
+def set_rotation_opt_out(ctx: CommandContext[UnitOfWork], command: OptOutOfRotation) -> Reply:
     """Opt a member out of a rotation, or back in. Only coordinators can do so for someone else.
 
     Upcoming turns that were assigned to the member pass to the next in the order.
     """
     rotation, tx = command.rota, ctx.tx
-    must_run(ctx, rotation)
-    is_own = command.who is None or command.who.seat_id == ctx.membership.id
+    require_active(ctx, rotation)
+    is_own = command.who is None or command.who.membership_id == ctx.membership.id
     if not is_own and not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator can do this for somebody else."))
     membership = (
         ctx.membership
         if is_own or command.who is None
-        else memberships.find_member(tx, command.who.seat_id or 0)
+        else memberships.find_member(tx, command.who.membership_id or 0)
     )
-    member = member_of(ctx, rotation.id, membership.number if membership else 0)
-    if command.back and not member.out and not takes_part(rotation, member):
-        raise _cannot_change(ctx, rotation)
-    if member.out is not command.back and not is_own:
-        raise CommandError(views.takes_part(member.name, back=command.back))
-    if member.out is not command.back:
+    member = get_pool_member(ctx, rotation.id, membership.number if membership else 0)
+    if command.back and not member.is_opted_out and not is_taking_part(rotation, member):
+        raise _make_fixed_pool_error(ctx, rotation)
+    if member.is_opted_out is not command.back and not is_own:
+        raise CommandError(views.format_participation(member.name, is_returning=command.back))
+    if member.is_opted_out is not command.back:
         raise CommandError(
             Text("You take part already.") if command.back else Text("You take no turns in this rotation.")
         )
@@ -118,31 +123,31 @@ def leave(ctx: CommandContext[UnitOfWork], command: Leave) -> Reply:
     change_notices.add_change_notice(
         ctx, audit_seq, rotation.role, notifications.list_person_ids(tx, rotation.group_id, [member.number])
     )
-    pools.set_opt_out(tx, rotation.id, member.number, ctx.now, out=not command.back)
-    for turn in turns.of_rota(tx, rotation.id):
-        holder = turn.holder(member.number) if turn.state == TurnStatus.GIVEN else None
+    pools.set_opt_out(tx, rotation.id, member.number, ctx.now, is_opted_out=not command.back)
+    for turn in turns.list_for_rotation(tx, rotation.id):
+        holder = turn.find_holder(member.number) if turn.state == TurnStatus.ASSIGNED else None
         if holder is not None:
-            turns.release_assignee(tx, holder, AssigneeStatus.GONE, ctx.now)
+            turns.release_assignee(tx, holder, AssigneeStatus.UNAVAILABLE, ctx.now)
     update_turns(ctx, rotation.id)
-    return Reply(views.left(rotation, None if is_own else member, back=command.back))
+    return Reply(views.render_opt_out(rotation, None if is_own else member, is_returning=command.back))
 
 
-def member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
+def on_member_left(ctx: CommandContext[UnitOfWork], event: MemberLeft) -> None:
     """Release a departed member's turns.
 
     Upcoming turns pass to the next in the order. If a running turn loses its only holder, the coordinators
     are asked to choose another.
     """
-    for turn in turns.in_state(ctx.tx, ctx.group.id, TurnStatus.RUNNING):
-        if holder := turn.holder(event.participant):
-            turns.release_assignee(ctx.tx, holder, AssigneeStatus.GONE, ctx.now)
+    for turn in turns.list_in_state(ctx.tx, ctx.group.id, TurnStatus.RUNNING):
+        if holder := turn.find_holder(event.participant):
+            turns.release_assignee(ctx.tx, holder, AssigneeStatus.UNAVAILABLE, ctx.now)
             if len(turn.holders) == 1:
-                tell_coordinators(ctx, turn)
-    update_roles(ctx, ctx.group.id)
-    members_changed(ctx, MembersChanged((event.participant,)))
+                notify_coordinators(ctx, turn)
+    update_temporary_roles(ctx, ctx.group.id)
+    on_members_changed(ctx, MembersChanged((event.participant,)))
 
 
-def members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> LazyText | None:
+def on_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> LazyText | None:
     """Replan the rotations in which a changed member is a holder or backup, or a turn has a vacancy.
 
     Returns:
@@ -152,51 +157,54 @@ def members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> L
     for rotation in rotations.list_active(tx, ctx.group.id) if changed else ():
         remaining = [
             turn
-            for turn in turns.of_rota(tx, rotation.id)
-            if turn.is_ahead or turn.state == TurnStatus.RUNNING
+            for turn in turns.list_for_rotation(tx, rotation.id)
+            if turn.is_upcoming or turn.state == TurnStatus.RUNNING
         ]
-        affected = [turn for turn in remaining if any(map(turn.holder, changed))]
+        affected = [turn for turn in remaining if any(map(turn.find_holder, changed))]
         for turn in affected:
-            note_absences(ctx, turn)
+            update_absences(ctx, turn)
         if affected or any(
-            turn.deputy in changed or len(turn.holders) < rotation.holders for turn in remaining
+            turn.backup_number in changed or len(turn.holders) < rotation.holders_per_turn
+            for turn in remaining
         ):
             update_turns(ctx, rotation.id)
         assigned = (turns.get_by_id(tx, turn.id) for turn in affected if turn.state != TurnStatus.PLANNED)
         handed_over += (
-            turn for turn in assigned if not any(map(turn.holder, changed)) or without_answer(turn, ctx.now)
+            turn
+            for turn in assigned
+            if not any(map(turn.find_holder, changed)) or list_replaceable_holders(turn, ctx.now)
         )
     is_own = ctx.membership_or_none is not None and ctx.membership.number in changed
-    return views.taken_over(handed_over[0], own=is_own) if handed_over else None
+    return views.format_takeover(handed_over[0], is_own=is_own) if handed_over else None
 
 
-def note_absences(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
+def update_absences(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     """Mark the holders of a running turn who are away for more than a day, so the backup can take over.
 
     The check is scheduled again for each start and end of an absence during the turn.
     """
     if turn.state != TurnStatus.RUNNING:
         return
-    rotation = rotations.get_by_id(ctx.tx, turn.rota_id)
+    rotation = rotations.get_by_id(ctx.tx, turn.rotation_id)
     for holder in turn.holders:
-        member = pools.member(ctx.tx, rotation, ctx.now, holder.participant)
-        absences = member.away if member else ()
+        member = pools.find_pool_member(ctx.tx, rotation, ctx.now, holder.participant)
+        absences = member.absences if member else ()
         is_away = any(since <= ctx.now < until - DAY for since, until in absences)
         if is_away != (holder.state == AssigneeStatus.AWAY):
             state = AssigneeStatus.AWAY if is_away else AssigneeStatus.CONFIRMED
-            turns.stand(ctx.tx, holder.id, state, ctx.now)
+            turns.set_assignment_status(ctx.tx, holder.id, state, ctx.now)
         for boundary in chain.from_iterable(absences):
             if ctx.now < boundary < turn.ends_at:
                 outbox.schedule_job(ctx.tx, OFFER_JOB, turn.key, boundary)
 
 
-def update_roles(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
+def update_temporary_roles(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
     """Give the holders of running facilitator turns that role until the turn ends, and sync platform roles."""
-    running = turns.in_state(ctx.tx, group_id, TurnStatus.RUNNING)
+    running = turns.list_in_state(ctx.tx, group_id, TurnStatus.RUNNING)
     running = [turn for turn in running if turn.ends_at > ctx.now and turn.role == FACILITATOR]
-    pools.give_back(ctx.tx, group_id)
+    pools.clear_temporary_roles(ctx.tx, group_id)
     # If a member has two turns, the later end applies.
     for turn in sorted(running, key=lambda turn: turn.ends_at):
         for holder in turn.holders:
-            pools.lend(ctx.tx, group_id, holder.participant, Role.FACILITATOR, turn.ends_at)
-    platform_role.hand_on(ctx, group_id)
+            pools.set_temporary_role(ctx.tx, group_id, holder.participant, Role.FACILITATOR, turn.ends_at)
+    platform_role.sync_platform_roles(ctx, group_id)

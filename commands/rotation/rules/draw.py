@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from storage.rotation.rotations import Rotation, numbers
+from storage.rotation.rotations import Rotation, parse_numbers
 
 
-def apply_affiliation_limit(rota: Rotation, drawn: Sequence[int]) -> list[int]:
+def apply_affiliation_limit(rotation: Rotation, drawn: Sequence[int]) -> list[int]:
     """Move participants who exceed their organisation's limit to the end (RFC 8713, section 4.17)."""
     over_limit: set[int] = set()
-    for affiliated in map(numbers, split_lines(rota.draw_together)):
-        over_limit.update([number for number in drawn if number in affiliated][rota.draw_limit :])
+    for affiliated in map(parse_numbers, split_lines(rotation.draw_affiliations)):
+        over_limit.update([number for number in drawn if number in affiliated][rotation.affiliation_limit :])
     return sorted(drawn, key=lambda number: number in over_limit)
 
 

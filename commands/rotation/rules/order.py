@@ -23,18 +23,18 @@ from operator import itemgetter
 from typing import Any, NamedTuple, TypeVar
 
 from bot.frozen import frozen
-from storage.rotation.pools import Participant, PoolMember
+from storage.rotation.pools import PoolMember, TurnHolder
 
 Candidate = TypeVar("Candidate")
 Key = TypeVar("Key", bound=Hashable)
-Served = tuple[datetime, Participant]
+ServedTurn = tuple[datetime, TurnHolder]
 """The start of a turn, and one of its holders."""
-Able = Mapping[int, frozenset[int]]
+AvailableMembers = Mapping[int, frozenset[int]]
 """The participants who can serve, by stakeholder group. Groups without any are left out."""
 _NEVER = datetime.min.replace(tzinfo=UTC)
 
 
-class Share(StrEnum):
+class SharingRule(StrEnum):
     """How turns are divided between stakeholder groups."""
 
     EQUAL = "equal"
@@ -44,53 +44,56 @@ class Share(StrEnum):
 
 
 @frozen(kw_only=True)
-class Terms:
+class OrderOptions:
     """The settings of a rotation that determine its order."""
 
-    share: Share = Share.EQUAL
-    holders: int = 1
+    share: SharingRule = SharingRule.EQUAL
+    holders_per_turn: int = 1
     seed: str = ""
     """The seed that breaks the ties that a public draw does not."""
-    drawn: tuple[int, ...] = ()
+    drawn_order: tuple[int, ...] = ()
     """Participant numbers in the order of a public draw. Empty if there was none."""
 
 
 class PastTurn(NamedTuple):
     """A turn whose holders are known, and which counts towards their share."""
 
-    starts: datetime
-    holders: tuple[Participant, ...]
+    starts_at: datetime
+    holders: tuple[TurnHolder, ...]
 
 
 @frozen(kw_only=True)
 class FutureTurn:
     """A turn to be planned, with the constraints on who can take it."""
 
-    starts: datetime
-    holders: tuple[Participant, ...] = ()
-    barred: frozenset[int] = frozenset()
+    starts_at: datetime
+    holders: tuple[TurnHolder, ...] = ()
+    excluded: frozenset[int] = frozenset()
     """Participants who were asked before, and no longer hold the turn."""
     busy: frozenset[int] = frozenset()
     """Participants who hold an overlapping turn in another rotation."""
-    backups: frozenset[int] = frozenset()
+    other_backups: frozenset[int] = frozenset()
     """Participants who are the backup for an overlapping turn in another rotation."""
-    settled: bool = False
+    is_assigned: bool = False
     """Whether `holders` are kept, so that only vacancies are filled."""
-    deputy: int = 0
+    backup: int = 0
     """The participant number of the current backup, or 0."""
 
 
-class Assignment(NamedTuple):
+class PlannedAssignment(NamedTuple):
     """The holders and the backup that the order gives a turn."""
 
-    holders: tuple[Participant, ...]
-    deputy: int
+    holders: tuple[TurnHolder, ...]
+    backup: int
     """A participant number, or 0 if nobody can be the backup."""
 
 
-def plan(
-    people: Iterable[PoolMember], terms: Terms, before: Sequence[PastTurn], ahead: Sequence[FutureTurn]
-) -> tuple[Assignment, ...]:
+def plan_turns(
+    members: Iterable[PoolMember],
+    options: OrderOptions,
+    past: Sequence[PastTurn],
+    upcoming: Sequence[FutureTurn],
+) -> tuple[PlannedAssignment, ...]:
     """Choose the holders and the backup for each upcoming turn. The result is deterministic.
 
     Args:
@@ -102,37 +105,39 @@ def plan(
     Returns:
         One assignment for each upcoming turn. It has too few holders if too few members are available.
     """
-    order, history, assignments = _Order(people, terms), list(before), list[Assignment]()
-    for position, turn in enumerate(ahead, 1):
-        later = ahead[position:]
-        fixed = [PastTurn(other.starts, other.holders) for other in later if other.settled]
-        context = _Around(
+    order, history, assignments = _Planner(members, options), list(past), list[PlannedAssignment]()
+    for position, turn in enumerate(upcoming, 1):
+        later = upcoming[position:]
+        fixed = [PastTurn(other.starts_at, other.holders) for other in later if other.is_assigned]
+        context = _TurnContext(
             served=[(starts_at, holder) for starts_at, holders in (*history, *fixed) for holder in holders],
-            before=_groups(history[-1].holders) if history else frozenset(),
-            after=_groups(later[0].holders) if later and later[0].settled else frozenset(),
-            busy=[other.busy for other in later],
+            previous_groups=_get_stakeholder_ids(history[-1].holders) if history else frozenset(),
+            next_groups=_get_stakeholder_ids(later[0].holders)
+            if later and later[0].is_assigned
+            else frozenset(),
+            busy_later=[other.busy for other in later],
         )
         assignments.append(order.assign(turn, context))
         if holders := assignments[-1].holders:
-            history.append(PastTurn(turn.starts, holders))
+            history.append(PastTurn(turn.starts_at, holders))
     return tuple(assignments)
 
 
-def _groups(holders: Iterable[Participant]) -> frozenset[int]:
-    return frozenset(holder.stakeholder for holder in holders)
+def _get_stakeholder_ids(holders: Iterable[TurnHolder]) -> frozenset[int]:
+    return frozenset(holder.stakeholder_id for holder in holders)
 
 
 @frozen(kw_only=True)
-class _Around:
+class _TurnContext:
     """What is known about the other turns when one turn is planned."""
 
-    served: list[Served]
+    served: list[ServedTurn]
     """The holders of all earlier turns, and of the later turns that are already assigned."""
-    before: frozenset[int]
+    previous_groups: frozenset[int]
     """The stakeholder groups that hold the previous turn."""
-    after: frozenset[int]
+    next_groups: frozenset[int]
     """The stakeholder groups that hold the next turn, if it is already assigned."""
-    busy: list[frozenset[int]]
+    busy_later: list[frozenset[int]]
     """For each later turn, the participants who have another role then."""
 
 
@@ -140,24 +145,24 @@ class _Pool:
     """The members of a stakeholder group, or of one region within it."""
 
     def __init__(self, members: Iterable[PoolMember]) -> None:
-        self.joined = {member.number: member.since for member in members}
-        self.numbers = frozenset(self.joined)
-        self.since = min(self.joined.values())
+        self.joined_at = {member.number: member.since for member in members}
+        self.numbers = frozenset(self.joined_at)
+        self.since = min(self.joined_at.values())
 
 
-class _Order:
+class _Planner:
     """The chooser of holders and backups.
 
     A rotation may have thousands of members, so each turn is planned with sets of participant numbers.
     """
 
-    def __init__(self, people: Iterable[PoolMember], terms: Terms) -> None:
-        self._terms = terms
+    def __init__(self, members: Iterable[PoolMember], options: OrderOptions) -> None:
+        self._terms = options
         self._absent: list[PoolMember] = []
         by_group = defaultdict[int, defaultdict[str, list[PoolMember]]](lambda: defaultdict(list))
-        for member in people:
-            by_group[member.stakeholder][member.region].append(member)
-            if member.away:
+        for member in members:
+            by_group[member.stakeholder_id][member.region].append(member)
+            if member.absences:
                 self._absent.append(member)
         self._groups = {group: _Pool(chain(*regions.values())) for group, regions in by_group.items()}
         self._regions = {
@@ -166,126 +171,157 @@ class _Order:
         }
         self._by_lot: dict[_Pool, list[int]] = {}
 
-    def assign(self, turn: FutureTurn, around: _Around) -> Assignment:
+    def assign(self, turn: FutureTurn, context: _TurnContext) -> PlannedAssignment:
         """Fill a turn's vacancies, and choose its backup."""
-        holders = list(turn.holders) if turn.settled else []
-        while len(holders) < self._terms.holders:
-            available = self._able(turn, holders)
-            next_holder = self._next(turn.starts, available, turn.busy, around, holders)
+        holders = list(turn.holders) if turn.is_assigned else []
+        while len(holders) < self._terms.holders_per_turn:
+            available = self._find_available(turn, holders)
+            next_holder = self._choose_holder(turn.starts_at, available, turn.busy, context, holders)
             if next_holder is None:
                 break
             holders.append(next_holder)
-        return Assignment(tuple(holders), self._deputy(turn, around, holders) if holders else 0)
+        return PlannedAssignment(
+            tuple(holders), self._choose_backup(turn, context, holders) if holders else 0
+        )
 
-    def _deputy(self, turn: FutureTurn, around: _Around, holders: Sequence[Participant]) -> int:
+    def _choose_backup(self, turn: FutureTurn, context: _TurnContext, holders: Sequence[TurnHolder]) -> int:
         """Choose a backup from a stakeholder group other than the holders', if several take part.
 
         An assigned turn keeps its backup for as long as they can serve.
         """
-        available = self._able(turn, holders, without=_groups(holders) if len(self._groups) > 1 else ())
-        if turn.settled and any(turn.deputy in numbers for numbers in available.values()):
-            return turn.deputy
-        backup = self._next(turn.starts, available, turn.busy | turn.backups, around, holders)
+        available = self._find_available(
+            turn, holders, excluded_groups=_get_stakeholder_ids(holders) if len(self._groups) > 1 else ()
+        )
+        if turn.is_assigned and any(turn.backup in numbers for numbers in available.values()):
+            return turn.backup
+        backup = self._choose_holder(
+            turn.starts_at, available, turn.busy | turn.other_backups, context, holders
+        )
         return backup.number if backup else 0
 
-    def _able(self, turn: FutureTurn, beside: Sequence[Participant], without: Collection[int] = ()) -> Able:
+    def _find_available(
+        self, turn: FutureTurn, chosen: Sequence[TurnHolder], excluded_groups: Collection[int] = ()
+    ) -> AvailableMembers:
         """Return the members who can take the turn, apart from those already chosen."""
-        away = {member.number for member in self._absent if member.away_until(turn.starts)}
-        candidates = {group: pool.numbers for group, pool in self._groups.items() if group not in without}
-        return _without(candidates, turn.barred | away | {holder.number for holder in beside})
+        away = {member.number for member in self._absent if member.find_absence_end(turn.starts_at)}
+        candidates = {
+            group: pool.numbers for group, pool in self._groups.items() if group not in excluded_groups
+        }
+        return _exclude(candidates, turn.excluded | away | {holder.number for holder in chosen})
 
-    def _next(
+    def _choose_holder(
         self,
-        starts: datetime,
-        able: Able,
+        starts_at: datetime,
+        available: AvailableMembers,
         busy: frozenset[int],
-        around: _Around,
-        beside: Sequence[Participant],
-    ) -> Participant | None:
+        context: _TurnContext,
+        chosen: Sequence[TurnHolder],
+    ) -> TurnHolder | None:
         """Return the first available member in the order. Busy members are chosen only as a last resort."""
-        able = _without(able, busy) or able
-        if not able:
+        available = _exclude(available, busy) or available
+        if not available:
             return None
-        served = [*around.served, *((starts, holder) for holder in beside)]
-        group = self._group(able, around, _groups(beside), served)
-        served_by_group = [(served_at, holder) for served_at, holder in served if holder.stakeholder == group]
-        region = self._region(group, able[group], served_by_group)
-        return Participant(self._person(group, region, able[group], served_by_group), group, region)
+        served = [*context.served, *((starts_at, holder) for holder in chosen)]
+        group = self._choose_group(available, context, _get_stakeholder_ids(chosen), served)
+        served_by_group = [
+            (served_at, holder) for served_at, holder in served if holder.stakeholder_id == group
+        ]
+        region = self._choose_region(group, available[group], served_by_group)
+        return TurnHolder(
+            self._choose_member(group, region, available[group], served_by_group), group, region
+        )
 
-    def _group(self, able: Able, around: _Around, taken: frozenset[int], served: list[Served]) -> int:
+    def _choose_group(
+        self,
+        available: AvailableMembers,
+        context: _TurnContext,
+        taken: frozenset[int],
+        served: list[ServedTurn],
+    ) -> int:
         pools = self._groups
         weights = {group: len(pool.numbers) for group, pool in pools.items()}
-        load_by_key = levels(
+        load_by_key = compute_loads(
             {group: pool.since for group, pool in pools.items()},
-            [(served_at, holder.stakeholder) for served_at, holder in served],
-            weights if self._terms.share is Share.MEMBERS else {},
+            [(served_at, holder.stakeholder_id) for served_at, holder in served],
+            weights if self._terms.share is SharingRule.MEMBERS else {},
         )
         # Avoid the groups of this turn and its neighbours, and relax that step by step if too few groups are
         # available.
-        avoid_options = taken | around.before | around.after, taken | around.before, taken, frozenset[int]()
+        avoid_options = (
+            taken | context.previous_groups | context.next_groups,
+            taken | context.previous_groups,
+            taken,
+            frozenset[int](),
+        )
         candidates: Sequence[int] = next(
             remaining
             for avoided in avoid_options
-            if (remaining := [group for group in able if group not in avoided])
+            if (remaining := [group for group in available if group not in avoided])
         )
-        candidates = _least(candidates, lambda group: load_by_key[group][0])
-        candidates = _least(candidates, lambda group: _next_chance_lost(able[group], around.busy))
-        return _first(
+        candidates = _list_lowest(candidates, lambda group: load_by_key[group][0])
+        candidates = _list_lowest(
+            candidates, lambda group: _count_turns_until_busy(available[group], context.busy_later)
+        )
+        return _choose_lowest(
             candidates,
             load_by_key.__getitem__,
-            lambda group: self._lot(f"stakeholder {group}", pools[group].numbers),
+            lambda group: self._get_lot(f"stakeholder {group}", pools[group].numbers),
         )
 
-    def _region(self, group: int, able: frozenset[int], served: list[Served]) -> str:
+    def _choose_region(self, group: int, available: frozenset[int], served: list[ServedTurn]) -> str:
         pools = self._regions[group]
-        candidates = [region for region, pool in pools.items() if not able.isdisjoint(pool.numbers)]
+        candidates = [region for region, pool in pools.items() if not available.isdisjoint(pool.numbers)]
         if len(candidates) == 1:
             return candidates[0]
         since = {region: pool.since for region, pool in pools.items()}
-        load_by_key = levels(since, [(served_at, holder.region) for served_at, holder in served])
-        return _first(
+        load_by_key = compute_loads(since, [(served_at, holder.region) for served_at, holder in served])
+        return _choose_lowest(
             candidates,
             load_by_key.__getitem__,
-            lambda region: self._lot(f"region {region}", pools[region].numbers),
+            lambda region: self._get_lot(f"region {region}", pools[region].numbers),
         )
 
-    def _person(self, group: int, region: str, able: frozenset[int], served: list[Served]) -> int:
+    def _choose_member(
+        self, group: int, region: str, available: frozenset[int], served: list[ServedTurn]
+    ) -> int:
         pool = self._regions[group][region]
         if pool not in self._by_lot:
             self._by_lot[pool] = sorted(
-                pool.numbers, key=lambda number: self._lot(f"participant {number}", (number,))
+                pool.numbers, key=lambda number: self._get_lot(f"participant {number}", (number,))
             )
         by_lot, have_served = self._by_lot[pool], {holder.number for _, holder in served}
         # Members who have never served have the lowest load, so a large pool needs no count.
-        if first := next((number for number in by_lot if number in able and number not in have_served), 0):
+        if first := next(
+            (number for number in by_lot if number in available and number not in have_served), 0
+        ):
             return first
-        load_by_key = levels(
-            self._groups[group].joined, [(served_at, holder.number) for served_at, holder in served]
+        load_by_key = compute_loads(
+            self._groups[group].joined_at, [(served_at, holder.number) for served_at, holder in served]
         )
-        return min((number for number in by_lot if number in able), key=load_by_key.__getitem__)
+        return min((number for number in by_lot if number in available), key=load_by_key.__getitem__)
 
-    def _lot(self, name: str, numbers: Collection[int]) -> tuple[int, bytes]:
+    def _get_lot(self, name: str, numbers: Collection[int]) -> tuple[int, bytes]:
         """Return a reproducible tie-break key: the best position of `numbers` in the draw, or a seeded hash."""
-        for position, number in enumerate(self._terms.drawn):
+        for position, number in enumerate(self._terms.drawn_order):
             if number in numbers:
                 return position, b""
-        return len(self._terms.drawn), sha256(f"{self._terms.seed}|{name}".encode()).digest()
+        return len(self._terms.drawn_order), sha256(f"{self._terms.seed}|{name}".encode()).digest()
 
 
-def _without(able: Able, numbers: frozenset[int]) -> Able:
-    return {group: remaining for group, members in able.items() if (remaining := members - numbers)}
+def _exclude(available: AvailableMembers, numbers: frozenset[int]) -> AvailableMembers:
+    return {group: remaining for group, members in available.items() if (remaining := members - numbers)}
 
 
-def _next_chance_lost(able: frozenset[int], busy: Sequence[frozenset[int]]) -> int:
+def _count_turns_until_busy(available: frozenset[int], busy: Sequence[frozenset[int]]) -> int:
     """Count the later turns before the first one at which all of these members are busy.
 
     The group that becomes busy first serves first. Otherwise the last group of a round could be left with
     two roles at once.
     """
-    return next((position for position, busy_then in enumerate(busy) if able <= busy_then), len(busy))
+    return next((position for position, busy_then in enumerate(busy) if available <= busy_then), len(busy))
 
 
-def levels(
+def compute_loads(
     since: Mapping[Key, datetime],
     served: Iterable[tuple[datetime, Key]],
     weights: Mapping[Key, int] | None = None,
@@ -320,14 +356,14 @@ def levels(
     return {key: (load[key], last_served_at.get(key, _NEVER)) for key in since}
 
 
-def _first(
-    candidates: Sequence[Candidate], level: Callable[[Candidate], Any], lot: Callable[[Candidate], Any]
+def _choose_lowest(
+    candidates: Sequence[Candidate], load: Callable[[Candidate], Any], lot: Callable[[Candidate], Any]
 ) -> Candidate:
     """Return the candidate with the lowest load. Lots are costly, so they are computed only for ties."""
-    return _least(_least(candidates, level), lot)[0]
+    return _list_lowest(_list_lowest(candidates, load), lot)[0]
 
 
-def _least(candidates: Sequence[Candidate], measure: Callable[[Candidate], Any]) -> Sequence[Candidate]:
+def _list_lowest(candidates: Sequence[Candidate], measure: Callable[[Candidate], Any]) -> Sequence[Candidate]:
     if len(candidates) == 1:
         return candidates
     measured = [measure(candidate) for candidate in candidates]

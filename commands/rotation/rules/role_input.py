@@ -8,32 +8,32 @@ from datetime import datetime, time
 from typing import Final
 
 from bot.dates.recurrence import Recurrence
-from bot.dates.rrule import Freq
+from bot.dates.rrule import Frequency
 from bot.dates.timezones import get_timezone
 from bot.errors import ParseError
 from bot.i18n import Code, Text
-from bot.i18n.input_words import compile_localized, spellings, to_english_keywords
-from bot.models.members import ROLE_WORDS, Role
+from bot.i18n.input_words import compile_localized, list_spellings, to_english_keywords
+from bot.models.members import ROLE_ALIASES, Role
 
 FACILITATOR: Final = "facilitator"
-_OF_SEATS: Final = frozenset(role.value for role in Role if role is not Role.FACILITATOR)
-_SHORT_ID: Final = r"([a-z][-\s]?)?[0-9]+"
-_AROUND_ROLE: Final = (
+_FIXED_ROLES: Final = frozenset(role.value for role in Role if role is not Role.FACILITATOR)
+_SHORT_ID_PATTERN: Final = r"([a-z][-\s]?)?[0-9]+"
+_FILLER_PATTERN: Final = (
     r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}|{please}) )+| (?:rota|{rotation})$"
 )
 """Words around a role that are not part of its name, as in "a scribe rotation"."""
 
 
-def read_role(typed: str) -> str:
+def parse_role_name(text: str) -> str:
     """Parse the name of a role to rotate, removing filler words and mapping "chair" to "facilitator".
 
     Raises:
         ParseError: It is a membership role that cannot rotate, looks like a short id, or has a mention.
     """
-    words = " ".join(typed.split()).strip(",;:.-– ") or typed
-    words = compile_localized(_AROUND_ROLE).sub("", words) or words
+    words = " ".join(text.split()).strip(",;:.-– ") or text
+    words = compile_localized(_FILLER_PATTERN).sub("", words) or words
     normalized = words.casefold()
-    if normalized in _OF_SEATS:
+    if normalized in _FIXED_ROLES:
         command = Code("/member role")
         raise ParseError(
             Text(
@@ -42,39 +42,42 @@ def read_role(typed: str) -> str:
                 command=command,
             )
         )
-    if re.fullmatch(_SHORT_ID, normalized):
+    if re.fullmatch(_SHORT_ID_PATTERN, normalized):
         raise ParseError(Text("“{role}” reads like a number. Choose another name.", role=words))
     if re.search(r"(?:^| )<?@", words):
         raise ParseError(
             Text("Write only the role. Name people like this: {example}", example=Code('pool:"@ben, @dan"'))
         )
-    return meant(words)
+    return normalize_role_name(words)
 
 
-def meant(typed: str) -> str:
+def normalize_role_name(text: str) -> str:
     """Return "facilitator" for any of its synonyms or translations, and other role names unchanged."""
-    normalized = typed.casefold()
+    normalized = text.casefold()
     words = (normalized, normalized.removesuffix("s"), *to_english_keywords(normalized))
-    is_facilitator = FACILITATOR in words or Role.FACILITATOR in map(ROLE_WORDS.get, words)
-    return FACILITATOR if is_facilitator else typed
+    is_facilitator = FACILITATOR in words or Role.FACILITATOR in map(ROLE_ALIASES.get, words)
+    return FACILITATOR if is_facilitator else text
 
 
-def called(role: str) -> tuple[str, ...]:
+def list_role_synonyms(role: str) -> tuple[str, ...]:
     """List the words that refer to a role, starting with its own name."""
-    return (role, *(word for word in spellings(FACILITATOR, *ROLE_WORDS) if meant(word) == role))
+    return (
+        role,
+        *(word for word in list_spellings(FACILITATOR, *ROLE_ALIASES) if normalize_role_name(word) == role),
+    )
 
 
-def at_the_hour(
-    rhythm: Recurrence, starts: datetime, now: datetime, reader_zone: str, zone: str
+def apply_start_hour(
+    recurrence: Recurrence, starts_at: datetime, now: datetime, caller_timezone: str, group_timezone: str
 ) -> Recurrence:
     """Give a recurrence without a time of day the one that was named for its start.
 
     "Every week" starting "monday 10:00" thus recurs at 10:00. A start at the caller's midnight or at the
     current time of day ("monday", "in 3 days") names no hour, and changes nothing.
     """
-    rule, caller_tzinfo = rhythm.parts, get_timezone(reader_zone)
-    has_no_hour = starts.astimezone(caller_tzinfo).time() in (time(), now.astimezone(caller_tzinfo).time())
-    if has_no_hour or rule.hours or rule.freq is Freq.HOURLY:
-        return rhythm
-    local_start = starts.astimezone(get_timezone(zone))
-    return Recurrence(replace(rule, hours=(local_start.hour,), minute=local_start.minute).spelt())
+    rule, caller_tzinfo = recurrence.rrule, get_timezone(caller_timezone)
+    has_no_hour = starts_at.astimezone(caller_tzinfo).time() in (time(), now.astimezone(caller_tzinfo).time())
+    if has_no_hour or rule.hours or rule.freq is Frequency.HOURLY:
+        return recurrence
+    local_start = starts_at.astimezone(get_timezone(group_timezone))
+    return Recurrence(replace(rule, hours=(local_start.hour,), minute=local_start.minute).serialize())

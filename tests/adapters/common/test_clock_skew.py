@@ -13,28 +13,28 @@ from bot.engine.platform import Platform
 from bot.settings import Settings
 from bot.system import SystemClock
 from storage.session import UnitOfWork
-from tests.adapters.discord.fake_server import Discord
-from tests.adapters.slack.fake_server import BOT_TOKEN, Loopback
-from tests.support.fake_system_time import Machine
-from tests.support.parsing import SPECS
+from tests.adapters.discord.fake_server import FakeDiscord
+from tests.adapters.slack.fake_server import BOT_TOKEN, FakeSlack
+from tests.support.fake_system_time import FakeSystemTime
+from tests.support.parsing import SIGNATURES
 
 
 @pytest.mark.parametrize("name", ["slack", "discord"])
-async def test_the_clock_hears_what_time_it_is_there(name: str) -> None:
-    machine, discord, slack = Machine(), Discord(), Loopback()
+async def test_platform_response_corrects_skewed_clock(name: str) -> None:
+    machine, discord, slack = FakeSystemTime(), FakeDiscord(), FakeSlack()
     skewed_time = machine.clock.now()
     await discord.start()
     await slack.start()
     variables: dict[str, Any] = {
         "DISCORD_TOKEN": discord.token,
         "SLACK_BOT_TOKEN": BOT_TOKEN,
-        "CONVENOR_DISCORD_API_URL": discord.base,
+        "CONVENOR_DISCORD_API_URL": discord.base_url,
         "CONVENOR_SLACK_API_URL": f"{slack.address}/api",
     }
     settings = Settings(**variables)
     platforms: dict[str, Platform[UnitOfWork]] = {
-        "slack": SlackPlatform(settings, SPECS, machine.clock),
-        "discord": DiscordPlatform(settings, SPECS, machine.clock),
+        "slack": SlackPlatform(settings, SIGNATURES, machine.clock),
+        "discord": DiscordPlatform(settings, SIGNATURES, machine.clock),
     }
     await platforms[name].check(())
     real_time = SystemClock().now()

@@ -7,60 +7,60 @@ from pathlib import Path
 
 import pytest
 
-from adapters.console.demo import START, scenes, show, story
-from adapters.console.play import perform
+from adapters.console.demo import DEMO_START_TIME, load_demo_script, parse_demo_script, run_demo
+from adapters.console.play import run_script_line
 from adapters.console.simulation import Simulation, StepResult
 from adapters.console.users import ConsoleUsers
 from bot.app import arguments
 from bot.rendering.text_width import display_width
 from bot.system import VirtualClock
 from tests.support.harness import World
-from tests.support.program import convenor
+from tests.support.program import run_convenor
 
 
 @pytest.mark.parametrize("language", ["en", "fr"])
-async def test_every_step_is_accepted_and_everything_to_be_shown_is_there(
-    story_url: str, language: str
-) -> None:
+async def test_every_step_succeeds_and_produces_its_excerpts(story_url: str, language: str) -> None:
     world = World(story_url)
-    simulation = Simulation(world.stage.build, VirtualClock(START), callers=ConsoleUsers(locale=language))
+    simulation = Simulation(
+        world.simulation.build, VirtualClock(DEMO_START_TIME), users=ConsoleUsers(locale=language)
+    )
     await simulation.open()
     last: StepResult | None = None
-    for scene in scenes(story(language)):
+    for scene in parse_demo_script(load_demo_script(language)):
         if scene.line is not None:
-            last = await perform(simulation, scene.line)
+            last = await run_script_line(simulation, scene.line)
             assert last.ok, last
-        for pick in scene.picks:
+        for pick in scene.excerpts:
             assert last is not None
-            assert pick.found_in(last) is not None, (pick, last)
+            assert pick.find_paragraph(last) is not None, (pick, last)
     await simulation.close()
-    assert simulation.clock.now() - START >= timedelta(days=28)
+    assert simulation.clock.now() - DEMO_START_TIME >= timedelta(days=28)
 
 
-async def test_it_takes_about_a_minute_and_fits_a_narrow_terminal(story_url: str) -> None:
+async def test_demo_lasts_about_a_minute_and_fits_78_columns(story_url: str) -> None:
     pauses: list[float] = []
     output: list[str] = []
 
     async def sleep(seconds: float) -> None:
         pauses.append(seconds)
 
-    build = World(story_url).stage.build
-    await show(build, VirtualClock(START), output.append, pauses=True, bold=False, sleep=sleep)
+    build = World(story_url).simulation.build
+    await run_demo(build, VirtualClock(DEMO_START_TIME), output.append, pauses=True, bold=False, sleep=sleep)
     assert 45 < sum(pauses) < 80
     lines = "".join(output).split("\n")
     assert max(map(display_width, lines)) <= 78
     assert ["", ""] not in [lines[index : index + 2] for index in range(len(lines) - 1)]
 
 
-def test_it_suggests_commands_that_work_for_this_installation(tmp_path: Path) -> None:
-    assert "  make run " in convenor("demo", folder=tmp_path, PATH=str(tmp_path)).stdout
+def test_suggested_commands_match_the_installation(tmp_path: Path) -> None:
+    assert "  make run " in run_convenor("demo", folder=tmp_path, PATH=str(tmp_path)).stdout
     (tmp_path / "convenor").touch(0o755)
-    assert "  convenor run " in convenor("demo", folder=tmp_path, PATH=str(tmp_path)).stdout
+    assert "  convenor run " in run_convenor("demo", folder=tmp_path, PATH=str(tmp_path)).stdout
 
 
-def test_where_nobody_watches_it_does_not_wait(tmp_path: Path) -> None:
-    assert arguments.read(["demo", "--fast"]).fast, "the same for those who watch"
-    process = convenor("demo", folder=tmp_path)
+def test_demo_runs_without_a_terminal_and_leaves_no_files(tmp_path: Path) -> None:
+    assert arguments.parse_arguments(["demo", "--fast"]).fast, "the same for those who watch"
+    process = run_convenor("demo", folder=tmp_path)
     assert (process.returncode, process.stderr) == (0, "")
     assert "Did not pass:" in process.stdout
     assert "fit together" in process.stdout

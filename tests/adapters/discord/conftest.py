@@ -1,16 +1,18 @@
 """Fixtures that run the bot against a fake Discord server."""
 
 from __future__ import annotations
+
 import pytest
-from tests.adapters.discord.harness import Town
-from tests.adapters.discord.users import Somebody
+
+from tests.adapters.discord.harness import DiscordHarness
+from tests.adapters.discord.users import DiscordUser
 
 
 @pytest.fixture
-async def ana(discord_bot: Town) -> Somebody:
+async def ana(discord_bot: DiscordHarness) -> DiscordUser:
     """The founder and only member of the group Tea."""
-    ana = discord_bot.person("ana", administrator=True)
-    await ana.uses("group create", name="Tea")
-    await ana.uses("join", stakeholder="government")
-    await discord_bot.shows("Tea decides here")
+    ana = discord_bot.add_user("ana", administrator=True)
+    await ana.run_command("group create", name="Tea")
+    await ana.run_command("join", stakeholder="government")
+    await discord_bot.wait_for_message("Tea decides here")
     return ana

@@ -17,15 +17,15 @@ import pytest
 from jsonschema_rs import Draft7Validator, Draft202012Validator
 
 ROOT = Path(__file__).parents[3]
-FOLDER = Path(os.environ.get("CONVENOR_CONTRACTS") or ROOT.parent / "shared" / "contracts") / "discord"
+CONTRACT_DIR = Path(os.environ.get("CONVENOR_CONTRACTS") or ROOT.parent / "shared" / "contracts") / "discord"
 needs_contract = pytest.mark.skipif(
-    not FOLDER.is_dir(), reason=f"Discord's published contract is not in {FOLDER}"
+    not CONTRACT_DIR.is_dir(), reason=f"Discord's published contract is not in {CONTRACT_DIR}"
 )
 
 
 @cache
-def _spec() -> dict[str, Any]:
-    spec: dict[str, Any] = json.loads((FOLDER / "openapi" / "openapi.json").read_text(encoding="utf-8"))
+def _load_spec() -> dict[str, Any]:
+    spec: dict[str, Any] = json.loads((CONTRACT_DIR / "openapi" / "openapi.json").read_text(encoding="utf-8"))
     # The specification says that a snowflake may be either an integer or a string.
     for schema in spec["components"]["schemas"].values():
         if schema.get("format") == "snowflake":
@@ -34,47 +34,51 @@ def _spec() -> dict[str, Any]:
 
 
 @cache
-def _routes() -> list[tuple[re.Pattern[str], str]]:
-    routes = [(re.compile(re.sub(r"\{[^}]+\}", "[^/]+", path)), path) for path in _spec()["paths"]]
+def _list_routes() -> list[tuple[re.Pattern[str], str]]:
+    routes = [(re.compile(re.sub(r"\{[^}]+\}", "[^/]+", path)), path) for path in _load_spec()["paths"]]
     # Paths with fewer parameters take precedence, as in /webhooks/…/messages/@original.
     return sorted(routes, key=lambda route: route[1].count("{"))
 
 
 @cache
-def _validator(method: str, path: str) -> Draft202012Validator | None:
-    operation = _spec()["paths"][path].get(method.lower())
+def _make_validator(method: str, path: str) -> Draft202012Validator | None:
+    operation = _load_spec()["paths"][path].get(method.lower())
     if operation is None:
         raise AssertionError(f"Discord has no {method} {path}")
     content = operation.get("requestBody", {}).get("content", {})
     schema = content.get("application/json", {}).get("schema")
-    return Draft202012Validator({"components": {"schemas": _used_by(schema)}, **schema}) if schema else None
+    return (
+        Draft202012Validator({"components": {"schemas": _collect_referenced_schemas(schema)}, **schema})
+        if schema
+        else None
+    )
 
 
-def _used_by(schema: Any) -> dict[str, Any]:
+def _collect_referenced_schemas(schema: Any) -> dict[str, Any]:
     """Return only the named schemas that a schema refers to, so that the validator need not compile the rest."""
     used: dict[str, Any] = {}
     pending = [schema]
     while pending:
         for name in {*re.findall(r'"#/components/schemas/(\w+)"', json.dumps(pending.pop()))} - {*used}:
-            used[name] = _spec()["components"]["schemas"][name]
+            used[name] = _load_spec()["components"]["schemas"][name]
             pending.append(used[name])
     return used
 
 
-def faults(method: str, path: str, body: Any) -> list[str]:
+def list_contract_violations(method: str, path: str, body: Any) -> list[str]:
     """Validate a request against the OpenAPI specification. `path` excludes the API version."""
-    if not FOLDER.exists():
+    if not CONTRACT_DIR.exists():
         return []
-    template = next((template for pattern, template in _routes() if pattern.fullmatch(path)), None)
+    template = next((template for pattern, template in _list_routes() if pattern.fullmatch(path)), None)
     if template is None:
         return [f"Discord has no {path}"]
-    return list(_faults(method, template, json.dumps(body)))
+    return list(_validate_body(method, template, json.dumps(body)))
 
 
 @cache
-def _faults(method: str, path: str, body: str) -> tuple[str, ...]:
+def _validate_body(method: str, path: str, body: str) -> tuple[str, ...]:
     """Validate a JSON body. Cached because the command list takes seconds and is sent at every start."""
-    validator = _validator(method, path)
+    validator = _make_validator(method, path)
     if validator is None:
         return () if body in ("null", "{}") else (f"{method} {path} takes no body",)
     errors = validator.iter_errors(json.loads(body))
@@ -82,9 +86,9 @@ def _faults(method: str, path: str, body: str) -> tuple[str, ...]:
 
 
 @cache
-def inbound(name: str) -> Draft7Validator:
+def get_inbound_validator(name: str) -> Draft7Validator:
     """Return the validator for a payload that Discord sends. Without the contract, it accepts anything."""
-    if not FOLDER.exists():
+    if not CONTRACT_DIR.exists():
         return Draft7Validator({})
-    schema = json.loads((FOLDER / "inbound-schemas" / f"{name}.json").read_text("utf-8"))
+    schema = json.loads((CONTRACT_DIR / "inbound-schemas" / f"{name}.json").read_text("utf-8"))
     return Draft7Validator(schema, validate_formats=False)

@@ -4,33 +4,44 @@ from __future__ import annotations
 
 from typing import Final
 
-from adapters.discord.interaction import SEND, VIEW
-from adapters.discord.permissions import HISTORY, IN_THREADS, THREADS
-from tests.adapters.discord.threads import DENIED, Answer
+from adapters.discord.interaction import SEND_MESSAGES, VIEW_CHANNEL
+from adapters.discord.permissions import CREATE_PUBLIC_THREADS, READ_MESSAGE_HISTORY, SEND_MESSAGES_IN_THREADS
+from tests.adapters.discord.fake_threads import MISSING_PERMISSIONS, ApiResponse
 
-__all__ = ["DENIED", "EVENTS", "GIVE", "NEEDED", "PIN", "refused"]
+__all__ = [
+    "CREATE_EVENTS",
+    "DEFAULT_PERMISSIONS",
+    "MANAGE_ROLES",
+    "MISSING_PERMISSIONS",
+    "PIN_MESSAGES",
+    "find_permission_error",
+]
 
-PIN: Final = 1 << 51
-GIVE: Final = 1 << 28
-EVENTS: Final = 1 << 44
-NEEDED: Final = VIEW | SEND | HISTORY | THREADS | IN_THREADS
+PIN_MESSAGES: Final = 1 << 51
+MANAGE_ROLES: Final = 1 << 28
+CREATE_EVENTS: Final = 1 << 44
+DEFAULT_PERMISSIONS: Final = (
+    VIEW_CHANNEL | SEND_MESSAGES | READ_MESSAGE_HISTORY | CREATE_PUBLIC_THREADS | SEND_MESSAGES_IN_THREADS
+)
 """The permissions that the bot's invite link requests."""
-_HIDDEN: Final[Answer] = {"message": "Missing Access", "code": 50001}, 403
+_MISSING_ACCESS: Final[ApiResponse] = {"message": "Missing Access", "code": 50001}, 403
 
 
-def refused(may: int, method: str, parts: list[str], *, is_thread: bool) -> Answer | None:
+def find_permission_error(
+    granted: int, method: str, parts: list[str], *, is_thread: bool
+) -> ApiResponse | None:
     """Return the error response for a request in a guild channel, or None if it is permitted."""
     match method, parts[2:]:
         case "POST", ["messages"]:
-            required = IN_THREADS if is_thread else SEND
+            required = SEND_MESSAGES_IN_THREADS if is_thread else SEND_MESSAGES
         case "GET", ["messages"]:
-            required = HISTORY
+            required = READ_MESSAGE_HISTORY
         case "POST", ["messages", _, "threads"]:
-            required = THREADS
+            required = CREATE_PUBLIC_THREADS
         case "PUT", ["messages", "pins", _]:
-            required = PIN
+            required = PIN_MESSAGES
         case _:
-            required = VIEW
-    if not may & VIEW:
-        return _HIDDEN
-    return None if may & required else DENIED
+            required = VIEW_CHANNEL
+    if not granted & VIEW_CHANNEL:
+        return _MISSING_ACCESS
+    return None if granted & required else MISSING_PERMISSIONS

@@ -14,9 +14,9 @@ from typing import Any, Final
 
 from adapters.discord import limits
 
-COMMANDS, OPTIONS = 100, 25
+MAX_COMMANDS, MAX_OPTIONS = 100, 25
 """The limits on commands per application, and on options or subcommands per command."""
-COMMAND = 8000
+MAX_COMMAND_LENGTH = 8000
 """The combined length of a command's names, descriptions and values, each in its longest translation."""
 
 _NAME: Final = re.compile(r"[-_a-z0-9]{1,32}")
@@ -25,11 +25,11 @@ _LOCALES: Final = frozenset(
     "id da de en-GB en-US es-ES es-419 fr hr it lt hu nl no pl pt-BR ro fi sv-SE vi tr cs el bg ru uk hi th zh-CN"
     " ja zh-TW ko".split()
 )
-_PLACES: Final = "contexts integration_types default_member_permissions"
-_V2: Final = 1 << 15
-_FLAGS: Final = _V2 | (1 << 2) | (1 << 6) | (1 << 12)
-_CONTENT: Final = 2000
-_MEANS_NOTHING: Final[Mapping[str, object]] = {
+_CONTEXT_KEYS: Final = "contexts integration_types default_member_permissions"
+_COMPONENTS_V2_FLAG: Final = 1 << 15
+_ALLOWED_FLAGS: Final = _COMPONENTS_V2_FLAG | (1 << 2) | (1 << 6) | (1 << 12)
+_MAX_CONTENT_LENGTH: Final = 2000
+_DEFAULT_VALUES: Final[Mapping[str, object]] = {
     "tts": False,
     "spoiler": False,
     "disabled": False,
@@ -40,318 +40,325 @@ _MEANS_NOTHING: Final[Mapping[str, object]] = {
     "label": None,
 }
 """Default values that discord.py sends explicitly."""
-Faults = list[str]
+Errors = list[str]
 
 
-def request(method: str, path: str, body: Any) -> Faults:
+def validate_request(method: str, path: str, body: Any) -> Errors:
     """Validate a request. `path` excludes the API version."""
     match method, path.strip("/").split("/"):
         case "POST", ["interactions", _, _, "callback"]:
-            return answer(body)
+            return validate_interaction_response(body)
         case "PUT", ["applications", _, "commands"]:
-            return commands(body)
+            return validate_commands(body)
         case "POST", ["channels", _, "messages", _, "threads"]:
-            return thread(body)
+            return validate_thread(body)
         case (("POST" | "PATCH"), ["channels", _, "messages", *_] | ["webhooks", *_]):
-            return message(body)
+            return validate_message(body)
         case "POST", ["users", "@me", "channels"]:
-            return _keys("a DM channel", body, "recipient_id")
+            return _validate_keys("a DM channel", body, "recipient_id")
         case "POST", ["channels", _, "threads"]:
-            return _keys("a post", body, "name message") or message(body["message"])
+            return _validate_keys("a post", body, "name message") or validate_message(body["message"])
         case "PATCH", ["channels", _] if "archived" not in body:
-            return _keys("a post update", body, "", "flags name applied_tags")
+            return _validate_keys("a post update", body, "", "flags name applied_tags")
         case "PATCH", ["channels", _]:
-            return _keys("an unarchive request", body, "archived")
+            return _validate_keys("an unarchive request", body, "archived")
         case _, ["guilds", _, "scheduled-events", *_] if body:
-            return event(body)
+            return validate_scheduled_event(body)
         case _:
             return [f"we never send {method} {path}"] if body else []
 
 
-def _keys(where: str, given: Mapping[str, Any], needed: str, others: str = "") -> Faults:
-    required_keys, allowed_keys = _split(needed, others)
+def _validate_keys(subject: str, data: Mapping[str, Any], required: str, optional: str = "") -> Errors:
+    required_keys, allowed_keys = _parse_key_lists(required, optional)
     keys = {
-        key for key, value in given.items() if key in allowed_keys or _MEANS_NOTHING.get(key, ...) != value
+        key for key, value in data.items() if key in allowed_keys or _DEFAULT_VALUES.get(key, ...) != value
     }
     if required_keys <= keys <= allowed_keys:
         return []
-    missing = [f"{where} has no {key}" for key in needed.split() if key not in given]
-    return missing + [f"{where} has {key}, which we never send" for key in sorted(keys - allowed_keys)]
+    missing = [f"{subject} has no {key}" for key in required.split() if key not in data]
+    return missing + [f"{subject} has {key}, which we never send" for key in sorted(keys - allowed_keys)]
 
 
 @cache
-def _split(needed: str, others: str) -> tuple[frozenset[str], frozenset[str]]:
-    required_keys = frozenset(needed.split())
-    return required_keys, required_keys.union(others.split())
+def _parse_key_lists(required: str, optional: str) -> tuple[frozenset[str], frozenset[str]]:
+    required_keys = frozenset(required.split())
+    return required_keys, required_keys.union(optional.split())
 
 
-def _text(where: str, value: Any, most: int, least: int = 1) -> Faults:
-    if isinstance(value, str) and least <= len(value) <= most:
+def _validate_text(subject: str, value: Any, limit: int, minimum: int = 1) -> Errors:
+    if isinstance(value, str) and minimum <= len(value) <= limit:
         return []
-    return [f"{where} has to be {least} to {most} characters of text"]
+    return [f"{subject} has to be {minimum} to {limit} characters of text"]
 
 
-def _unique(where: str, values: Iterable[str]) -> Faults:
+def _validate_unique(subject: str, values: Iterable[str]) -> Errors:
     items = list(values)
-    return [] if len(set(items)) == len(items) else [f"{where} has duplicates"]
+    return [] if len(set(items)) == len(items) else [f"{subject} has duplicates"]
 
 
-def _each(values: Any, most: int, where: str, look: Callable[[Any], Faults]) -> Faults:
-    if not isinstance(values, list) or len(values) > most:
-        return [f"{where} are at most {most}"]
-    return [error for value in values for error in look(value)]
+def _validate_list(values: Any, limit: int, subject: str, validate: Callable[[Any], Errors]) -> Errors:
+    if not isinstance(values, list) or len(values) > limit:
+        return [f"{subject} are at most {limit}"]
+    return [error for value in values for error in validate(value)]
 
 
-def event(given: Mapping[str, Any]) -> Faults:
+def validate_scheduled_event(data: Mapping[str, Any]) -> Errors:
     """Validate a scheduled event. Only the status is sent once it has started, as its times are then fixed."""
-    if given.keys() == {"status"}:
+    if data.keys() == {"status"}:
         return []
     times = "scheduled_start_time scheduled_end_time"
-    return _keys(
-        "an event", given, f"name description {times} privacy_level entity_type entity_metadata"
-    ) or _text("an event name", given["name"], 100) + _text(
-        "an event location", given["entity_metadata"]["location"], 100
-    ) + _text("an event description", given["description"], 1000, 0)
+    return _validate_keys(
+        "an event", data, f"name description {times} privacy_level entity_type entity_metadata"
+    ) or _validate_text("an event name", data["name"], 100) + _validate_text(
+        "an event location", data["entity_metadata"]["location"], 100
+    ) + _validate_text("an event description", data["description"], 1000, 0)
 
 
 # Commands
 
 
-def commands(payload: Any) -> Faults:
+def validate_commands(payload: Any) -> Errors:
     """Validate the body of a bulk command overwrite."""
-    errors = _each(payload, COMMANDS + 30, "commands", _command)
+    errors = _validate_list(payload, MAX_COMMANDS + 30, "commands", _validate_command)
     if errors:
         return errors
     names = [f"{command['type']} {command['name']}" for command in payload]
     slash_count = sum(command["type"] == 1 for command in payload)
-    return _unique("the list of commands", names) + (
-        [f"slash commands are at most {COMMANDS}"] if slash_count > COMMANDS else []
+    return _validate_unique("the list of commands", names) + (
+        [f"slash commands are at most {MAX_COMMANDS}"] if slash_count > MAX_COMMANDS else []
     )
 
 
-def _command(given: Any) -> Faults:
-    if given.get("default_member_permissions") is not None:
+def _validate_command(data: Any) -> Errors:
+    if data.get("default_member_permissions") is not None:
         return ["a command must be visible to all members"]
-    is_context_menu = given.get("type") in (2, 3)
+    is_context_menu = data.get("type") in (2, 3)
     if is_context_menu:
-        errors = _keys("a menu", given, "name type", f"name_localizations {_PLACES}")
-        return errors or ([] if _MENU_NAME.fullmatch(given["name"]) else ["a menu has 1 to 32 characters"])
-    errors = _keys(
+        errors = _validate_keys("a menu", data, "name type", f"name_localizations {_CONTEXT_KEYS}")
+        return errors or ([] if _MENU_NAME.fullmatch(data["name"]) else ["a menu has 1 to 32 characters"])
+    errors = _validate_keys(
         "a command",
-        given,
+        data,
         "name description type",
-        f"name_localizations description_localizations options {_PLACES}",
+        f"name_localizations description_localizations options {_CONTEXT_KEYS}",
     )
     if errors:
         return errors
-    errors = _named(given) + _options(given.get("options", []), depth=0)
-    if given["type"] != 1:
+    errors = _validate_name_and_description(data) + _validate_options(data.get("options", []), depth=0)
+    if data["type"] != 1:
         errors.append("a command has an unknown type")
-    if not {*given.get("contexts", ())} <= {0, 1, 2} or not {*given.get("integration_types", ())} <= {0, 1}:
+    if not {*data.get("contexts", ())} <= {0, 1, 2} or not {*data.get("integration_types", ())} <= {0, 1}:
         errors.append("a command has an unknown context or integration type")
-    if not errors and _weight(given) > COMMAND:
-        errors.append(f"/{given['name']} has more than {COMMAND} characters in all")
+    if not errors and _count_characters(data) > MAX_COMMAND_LENGTH:
+        errors.append(f"/{data['name']} has more than {MAX_COMMAND_LENGTH} characters in all")
     return errors
 
 
-def _weight(made: Any) -> int:
+def _count_characters(node: Any) -> int:
     """Count a command's names, descriptions and values as Discord does, each in its longest translation."""
-    if isinstance(made, list):
-        return sum(map(_weight, made))
-    if not isinstance(made, dict):
+    if isinstance(node, list):
+        return sum(map(_count_characters, node))
+    if not isinstance(node, dict):
         return 0
-    longest = max(map(len, made.get("description_localizations", {}).values()), default=0)
-    longest_name = max(map(len, made.get("name_localizations", {}).values()), default=0)
-    value = made.get("value", "")
+    longest = max(map(len, node.get("description_localizations", {}).values()), default=0)
+    longest_name = max(map(len, node.get("name_localizations", {}).values()), default=0)
+    value = node.get("value", "")
     return (
-        max(len(made.get("name", "")), longest_name)
-        + max(len(made.get("description", "")), longest)
+        max(len(node.get("name", "")), longest_name)
+        + max(len(node.get("description", "")), longest)
         + (len(value) if isinstance(value, str) else 0)
-        + _weight(made.get("options", []))
-        + _weight(made.get("choices", []))
+        + _count_characters(node.get("options", []))
+        + _count_characters(node.get("choices", []))
     )
 
 
-def _named(given: Mapping[str, Any]) -> Faults:
-    errors = _text("a description", given["description"], limits.ABOUT)
-    if not isinstance(given["name"], str) or not _NAME.fullmatch(given["name"]):
+def _validate_name_and_description(data: Mapping[str, Any]) -> Errors:
+    errors = _validate_text("a description", data["description"], limits.MAX_DESCRIPTION_LENGTH)
+    if not isinstance(data["name"], str) or not _NAME.fullmatch(data["name"]):
         errors.append("a name must be 1 to 32 lower-case letters, digits or dashes")
     for key in ("name_localizations", "description_localizations"):
-        if not {*given.get(key, {})} <= _LOCALES:
+        if not {*data.get(key, {})} <= _LOCALES:
             errors.append("a locale is not supported by Discord")
-        limit = limits.ABOUT if key.startswith("desc") else limits.NAME
+        limit = limits.MAX_DESCRIPTION_LENGTH if key.startswith("desc") else limits.MAX_NAME_LENGTH
         errors += [
-            error for item in given.get(key, {}).values() for error in _text("a translation", item, limit)
+            error
+            for item in data.get(key, {}).values()
+            for error in _validate_text("a translation", item, limit)
         ]
     return errors
 
 
-def _options(options: Any, depth: int) -> Faults:
-    errors = _each(options, OPTIONS, "options", lambda option: _option(option, depth))
+def _validate_options(options: Any, depth: int) -> Errors:
+    errors = _validate_list(options, MAX_OPTIONS, "options", lambda option: _validate_option(option, depth))
     if errors:
         return errors
     required = [bool(option.get("required")) for option in options]
     if required != sorted(required, reverse=True):
         errors.append("a required option follows an optional one")
-    return errors + _unique("a command's options", (option["name"] for option in options))
+    return errors + _validate_unique("a command's options", (option["name"] for option in options))
 
 
-def _option(given: Any, depth: int) -> Faults:
-    errors = _keys(
+def _validate_option(data: Any, depth: int) -> Errors:
+    errors = _validate_keys(
         "an option",
-        given,
+        data,
         "name description type",
         "name_localizations description_localizations options required choices autocomplete max_length"
         " min_value max_value",
     )
     if errors:
         return errors
-    errors = _named(given)
-    match given["type"], depth:
+    errors = _validate_name_and_description(data)
+    match data["type"], depth:
         case 1, (0 | 1):
-            errors += _options(given.get("options", []), depth=2)
+            errors += _validate_options(data.get("options", []), depth=2)
         case 2, 0:
-            errors += _options(given.get("options", []), depth=1)
+            errors += _validate_options(data.get("options", []), depth=1)
         case ((3 | 4 | 5), _):
-            if given.get("autocomplete") and given.get("choices"):
+            if data.get("autocomplete") and data.get("choices"):
                 errors.append("an option has both choices and autocomplete")
-            errors += _each(given.get("choices", []), limits.CHOICES, "choices", _choice)
+            errors += _validate_list(data.get("choices", []), limits.MAX_CHOICES, "choices", _validate_choice)
         case _:
             errors.append("an option has an unknown type or is nested too deeply")
     return errors
 
 
-def _choice(given: Any) -> Faults:
-    errors = _keys("a choice", given, "name value", "name_localizations")
-    return errors or _text("a choice", given["name"], limits.CHOICE) + _text(
-        "a choice's value", given["value"], limits.CHOICE
+def _validate_choice(data: Any) -> Errors:
+    errors = _validate_keys("a choice", data, "name value", "name_localizations")
+    return errors or _validate_text("a choice", data["name"], limits.MAX_CHOICE_LENGTH) + _validate_text(
+        "a choice's value", data["value"], limits.MAX_CHOICE_LENGTH
     )
 
 
 # Messages
 
 
-def message(given: Any) -> Faults:
+def validate_message(data: Any) -> Errors:
     """Validate the body of a new or edited message."""
     optional = "flags content message_reference nonce enforce_nonce attachments"
-    errors = _keys("a message", given, "components allowed_mentions", optional)
+    errors = _validate_keys("a message", data, "components allowed_mentions", optional)
     if errors:
         return errors
-    is_card = bool(given.get("flags", 0) & _V2)
-    if given.get("flags", 0) & ~_FLAGS:
+    is_card = bool(data.get("flags", 0) & _COMPONENTS_V2_FLAG)
+    if data.get("flags", 0) & ~_ALLOWED_FLAGS:
         errors.append("a message has unexpected flags")
-    if is_card and given.get("content") is not None:
+    if is_card and data.get("content") is not None:
         errors.append("a card has content")
     if not is_card:
-        errors += _text("a plain message's content", given.get("content"), _CONTENT)
-        if len(given["components"]) > limits.ROW or any(
-            component["type"] != 1 for component in given["components"]
+        errors += _validate_text("a plain message's content", data.get("content"), _MAX_CONTENT_LENGTH)
+        if len(data["components"]) > limits.MAX_ROW_BUTTONS or any(
+            component["type"] != 1 for component in data["components"]
         ):
             errors.append("a plain message may have only up to five action rows")
-    if given["allowed_mentions"].get("parse") != []:
+    if data["allowed_mentions"].get("parse") != []:
         errors.append("allowed_mentions.parse must be empty")
-    if "nonce" in given:
-        errors += _text("a nonce", given["nonce"], limits.NONCE)
-    errors += _each(
-        given["components"], limits.COMPONENTS, "components", lambda component: _shown(component, deep=False)
+    if "nonce" in data:
+        errors += _validate_text("a nonce", data["nonce"], limits.MAX_NONCE_LENGTH)
+    errors += _validate_list(
+        data["components"],
+        limits.MAX_COMPONENTS,
+        "components",
+        lambda component: _validate_component(component, nested=False),
     )
     if errors:
         return errors
-    components = list(_inside(given["components"]))
+    components = list(_walk_components(data["components"]))
     if is_card and not components:
         errors.append("a message is empty")
-    if len(components) > limits.COMPONENTS:
-        errors.append(f"a message has more than {limits.COMPONENTS} components")
-    if sum(len(component.get("content", "")) for component in components) > limits.TEXT:
-        errors.append(f"a message has more than {limits.TEXT} characters")
-    return errors + _unique(
+    if len(components) > limits.MAX_COMPONENTS:
+        errors.append(f"a message has more than {limits.MAX_COMPONENTS} components")
+    if sum(len(component.get("content", "")) for component in components) > limits.MAX_TEXT_LENGTH:
+        errors.append(f"a message has more than {limits.MAX_TEXT_LENGTH} characters")
+    return errors + _validate_unique(
         "a message", (component["custom_id"] for component in components if "custom_id" in component)
     )
 
 
-def thread(given: Any) -> Faults:
+def validate_thread(data: Any) -> Errors:
     """Validate the body that starts a thread from a message."""
-    errors = _keys("a thread", given, "name auto_archive_duration")
-    return errors or _text("a thread's name", given["name"], limits.THREAD)
+    errors = _validate_keys("a thread", data, "name auto_archive_duration")
+    return errors or _validate_text("a thread's name", data["name"], limits.MAX_THREAD_NAME_LENGTH)
 
 
-def _inside(components: Iterable[Any]) -> Iterable[Any]:
+def _walk_components(components: Iterable[Any]) -> Iterable[Any]:
     for component in components:
         yield component
-        yield from _inside(component.get("components", ()))
+        yield from _walk_components(component.get("components", ()))
 
 
-def _shown(given: Any, *, deep: bool) -> Faults:
-    if given.get("components") == []:
+def _validate_component(data: Any, *, nested: bool) -> Errors:
+    if data.get("components") == []:
         return ["an action row or container is empty"]
-    match given.get("type"):
+    match data.get("type"):
         case 10:
-            errors = _keys("a text", given, "type content", "id")
-            return errors or _text("a text", given["content"], limits.TEXT)
+            errors = _validate_keys("a text", data, "type content", "id")
+            return errors or _validate_text("a text", data["content"], limits.MAX_TEXT_LENGTH)
         case 1:
-            errors = _keys("a row", given, "type components", "id")
-            if not errors and any(component.get("type") == 3 for component in given["components"]):
-                return _each(given["components"], 1, "selects of a row", _select)
-            return errors or _each(given["components"], limits.ROW, "buttons of a row", _button)
+            errors = _validate_keys("a row", data, "type components", "id")
+            if not errors and any(component.get("type") == 3 for component in data["components"]):
+                return _validate_list(data["components"], 1, "selects of a row", _validate_select)
+            return errors or _validate_list(
+                data["components"], limits.MAX_ROW_BUTTONS, "buttons of a row", _validate_button
+            )
         case 14:
-            return _keys("a separator", given, "type", "id divider")
+            return _validate_keys("a separator", data, "type", "id divider")
         case 12:
-            errors = _keys("a gallery", given, "type items", "id")
-            return errors or _each(given["items"], 1, "images", _picture)
+            errors = _validate_keys("a gallery", data, "type items", "id")
+            return errors or _validate_list(data["items"], 1, "images", _validate_image)
         case 13:
-            errors = _keys("a file", given, "type file", "id")
-            return errors or _keys("a file reference", given["file"], "url")
-        case 17 if not deep:
-            errors = _keys("a container", given, "type components", "id accent_color")
-            return errors or _each(
-                given["components"],
-                limits.COMPONENTS,
+            errors = _validate_keys("a file", data, "type file", "id")
+            return errors or _validate_keys("a file reference", data["file"], "url")
+        case 17 if not nested:
+            errors = _validate_keys("a container", data, "type components", "id accent_color")
+            return errors or _validate_list(
+                data["components"],
+                limits.MAX_COMPONENTS,
                 "components",
-                lambda component: _shown(component, deep=True),
+                lambda component: _validate_component(component, nested=True),
             )
         case _:
             return ["a message has a component that we never send there"]
 
 
-def _picture(given: Any) -> Faults:
-    errors = _keys("an image", given, "media description")
-    if not errors and not re.fullmatch(r"attachment://bar(-\d+)+\.png", given["media"]["url"]):
+def _validate_image(data: Any) -> Errors:
+    errors = _validate_keys("an image", data, "media description")
+    if not errors and not re.fullmatch(r"attachment://bar(-\d+)+\.png", data["media"]["url"]):
         errors = ["an image is not a result bar"]
-    return errors or _text("an image description", given["description"], 1024)
+    return errors or _validate_text("an image description", data["description"], 1024)
 
 
-def _button(given: Any) -> Faults:
-    if given.get("style") == 5:  # A link button.
-        return _keys("a link", given, "type style label url", "id") or _text(
-            "a label", given["label"], limits.LABEL
+def _validate_button(data: Any) -> Errors:
+    if data.get("style") == 5:  # A link button.
+        return _validate_keys("a link", data, "type style label url", "id") or _validate_text(
+            "a label", data["label"], limits.MAX_BUTTON_LABEL_LENGTH
         )
-    errors = _keys("a button", given, "type style label custom_id", "id disabled")
+    errors = _validate_keys("a button", data, "type style label custom_id", "id disabled")
     if errors:
         return errors
-    errors = _text("a label", given["label"], limits.LABEL)
-    errors += _text("a custom id", given["custom_id"], limits.CUSTOM_ID)
-    if given["type"] != 2 or given["style"] not in (1, 2, 4):
+    errors = _validate_text("a label", data["label"], limits.MAX_BUTTON_LABEL_LENGTH)
+    errors += _validate_text("a custom id", data["custom_id"], limits.MAX_CUSTOM_ID_LENGTH)
+    if data["type"] != 2 or data["style"] not in (1, 2, 4):
         errors.append("a button has an unexpected type or style")
     return errors
 
 
-def _select(given: Any) -> Faults:
-    errors = _keys("a select", given, "type custom_id placeholder options", "max_values id")
+def _validate_select(data: Any) -> Errors:
+    errors = _validate_keys("a select", data, "type custom_id placeholder options", "max_values id")
     if errors:
         return errors
-    errors = _text("a custom id", given["custom_id"], limits.CUSTOM_ID)
-    errors += _text("a placeholder", given["placeholder"], limits.PLACEHOLDER)
-    if not 1 <= given.get("max_values", 1) <= len(given["options"]):
+    errors = _validate_text("a custom id", data["custom_id"], limits.MAX_CUSTOM_ID_LENGTH)
+    errors += _validate_text("a placeholder", data["placeholder"], limits.MAX_PLACEHOLDER_LENGTH)
+    if not 1 <= data.get("max_values", 1) <= len(data["options"]):
         errors.append("a select menu's max_values is out of range")
-    return errors + _offered(given["options"])
+    return errors + _validate_select_options(data["options"])
 
 
 # Interaction responses
 
 
-def answer(response: Any) -> Faults:
+def validate_interaction_response(response: Any) -> Errors:
     """Validate the initial response to an interaction."""
-    errors = _keys("a response", response, "type", "data")
+    errors = _validate_keys("a response", response, "type", "data")
     if errors:
         return errors
     data = response.get("data") or {}
@@ -359,81 +366,89 @@ def answer(response: Any) -> Faults:
         case 1:
             return []
         case 4 | 7:
-            return message(data)
+            return validate_message(data)
         case 5:
-            return _keys("a deferral", data, "flags")
+            return _validate_keys("a deferral", data, "flags")
         case 8:
-            return _keys("suggestions", data, "choices") or _each(
-                data["choices"], limits.CHOICES, "suggestions", _choice
+            return _validate_keys("suggestions", data, "choices") or _validate_list(
+                data["choices"], limits.MAX_CHOICES, "suggestions", _validate_choice
             )
         case 9:
-            return modal(data)
+            return validate_modal(data)
         case _:
             return ["a response has an unknown type"]
 
 
-def modal(given: Any) -> Faults:
+def validate_modal(data: Any) -> Errors:
     """Validate a modal."""
-    errors = _keys("a modal", given, "custom_id title components")
+    errors = _validate_keys("a modal", data, "custom_id title components")
     if errors:
         return errors
-    errors = _text("a modal's custom id", given["custom_id"], limits.CUSTOM_ID)
-    errors += _text("a modal's title", given["title"], limits.MODAL_TITLE)
-    errors += _each(given["components"], limits.MODAL_FIELDS, "fields", _labelled)
-    has_input = any(component["type"] == 18 for component in given["components"] if "type" in component)
+    errors = _validate_text("a modal's custom id", data["custom_id"], limits.MAX_CUSTOM_ID_LENGTH)
+    errors += _validate_text("a modal's title", data["title"], limits.MAX_MODAL_TITLE_LENGTH)
+    errors += _validate_list(data["components"], limits.MAX_MODAL_FIELDS, "fields", _validate_label)
+    has_input = any(component["type"] == 18 for component in data["components"] if "type" in component)
     return errors or ([] if has_input else ["a modal has no inputs"])
 
 
-def _labelled(given: Any) -> Faults:
-    if given.get("type") == 10:
-        return _shown(given, deep=True)
-    if given.get("type") != 18:
+def _validate_label(data: Any) -> Errors:
+    if data.get("type") == 10:
+        return _validate_component(data, nested=True)
+    if data.get("type") != 18:
         return ["a modal has a component that is not a label"]
-    errors = _keys("a label", given, "type label component", "description id")
+    errors = _validate_keys("a label", data, "type label component", "description id")
     if errors:
         return errors
-    errors = _text("a label", given["label"], limits.FIELD_LABEL)
-    if "description" in given:
-        errors += _text("a description", given["description"], limits.FIELD_ABOUT)
-    return errors + _input(given["component"])
+    errors = _validate_text("a label", data["label"], limits.MAX_FIELD_LABEL_LENGTH)
+    if "description" in data:
+        errors += _validate_text("a description", data["description"], limits.MAX_FIELD_DESCRIPTION_LENGTH)
+    return errors + _validate_input(data["component"])
 
 
-def _input(given: Any) -> Faults:
-    errors = _text("a field's id", given.get("custom_id"), limits.CUSTOM_ID)
+def _validate_input(data: Any) -> Errors:
+    errors = _validate_text("a field's id", data.get("custom_id"), limits.MAX_CUSTOM_ID_LENGTH)
     select_keys = "required min_values max_values"
-    match given.get("type"):
+    match data.get("type"):
         case 4:
-            errors += _keys("a text", given, "type custom_id style", "required max_length value")
-            return errors + _text("a field's text", given.get("value", ""), limits.FIELD_TEXT, least=0)
+            errors += _validate_keys("a text", data, "type custom_id style", "required max_length value")
+            return errors + _validate_text(
+                "a field's text", data.get("value", ""), limits.MAX_TEXT_INPUT_LENGTH, minimum=0
+            )
         case 3:
-            errors += _keys("a select", given, "type custom_id options", select_keys)
-            return errors or _offered(given["options"])
+            errors += _validate_keys("a select", data, "type custom_id options", select_keys)
+            return errors or _validate_select_options(data["options"])
         case 5:
-            return errors + _keys("a user select", given, "type custom_id", f"{select_keys} default_values")
+            return errors + _validate_keys(
+                "a user select", data, "type custom_id", f"{select_keys} default_values"
+            )
         case 6:
-            return errors + _keys("a role select", given, "type custom_id", select_keys)
+            return errors + _validate_keys("a role select", data, "type custom_id", select_keys)
         case 21:
-            errors += _keys("radio buttons", given, "type custom_id options", "required")
-            return errors or _offered(given["options"], 2, limits.TICKS)
+            errors += _validate_keys("radio buttons", data, "type custom_id options", "required")
+            return errors or _validate_select_options(data["options"], 2, limits.MAX_GROUP_OPTIONS)
         case 22:
-            errors += _keys("a checkbox group", given, "type custom_id options", select_keys)
-            return errors or _offered(given["options"], 1, limits.TICKS)
+            errors += _validate_keys("a checkbox group", data, "type custom_id options", select_keys)
+            return errors or _validate_select_options(data["options"], 1, limits.MAX_GROUP_OPTIONS)
         case _:
             return ["a modal has an unexpected input type"]
 
 
-def _offered(options: Any, least: int = 1, most: int = limits.CHOICES) -> Faults:
-    errors = _each(options, most, "options", _selectable)
-    if not errors and len(options) < least:
-        return [f"there are {least} options at least"]
-    return errors or _unique("a select", (option["value"] for option in options))
+def _validate_select_options(options: Any, minimum: int = 1, limit: int = limits.MAX_CHOICES) -> Errors:
+    errors = _validate_list(options, limit, "options", _validate_select_option)
+    if not errors and len(options) < minimum:
+        return [f"there are {minimum} options at least"]
+    return errors or _validate_unique("a select", (option["value"] for option in options))
 
 
-def _selectable(given: Any) -> Faults:
-    errors = _keys("an option", given, "label value", "default description")
+def _validate_select_option(data: Any) -> Errors:
+    errors = _validate_keys("an option", data, "label value", "default description")
     if errors:
         return errors
-    errors = _text("a label", given["label"], limits.CHOICE) + _text("a value", given["value"], limits.CHOICE)
+    errors = _validate_text("a label", data["label"], limits.MAX_CHOICE_LENGTH) + _validate_text(
+        "a value", data["value"], limits.MAX_CHOICE_LENGTH
+    )
     return errors + (
-        _text("a description", given["description"], limits.CHOICE) if "description" in given else []
+        _validate_text("a description", data["description"], limits.MAX_CHOICE_LENGTH)
+        if "description" in data
+        else []
     )

@@ -5,45 +5,45 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from tests.adapters.discord.harness import Town
-from tests.adapters.discord.users import Heard, Somebody, text_of
+from tests.adapters.discord.harness import DiscordHarness
+from tests.adapters.discord.users import BotResponse, DiscordUser, get_text
 
-WINDOW = 9
-PRESSES = (3, 5)
+MODAL_CALLBACK = 9
+CLICK_INTERACTION_TYPES = (3, 5)
 """Component interactions and modal submissions."""
 
 
 @dataclass(slots=True)
-class Counted(Somebody):
+class CountingUser(DiscordUser):
     """A user whose clicks and modals are counted."""
 
-    presses_made: int = 0
-    windows: int = 0
+    click_count: int = 0
+    modal_count: int = 0
 
-    async def _sent(self, payload: dict[str, Any], schema: str) -> Heard:
-        self.presses_made += payload["type"] in PRESSES
-        response = await Somebody._sent(self, payload, schema)
-        self.windows += response.kind == WINDOW
+    async def _send_interaction(self, payload: dict[str, Any], schema: str) -> BotResponse:
+        self.click_count += payload["type"] in CLICK_INTERACTION_TYPES
+        response = await DiscordUser._send_interaction(self, payload, schema)
+        self.modal_count += response.callback_type == MODAL_CALLBACK
         return response
 
 
-async def test_four_presses_lead_from_nothing_to_the_first_vote(discord_bot: Town) -> None:
-    ana = Counted(discord_bot.discord, "ana", "700000000000000001", administrator=True)
-    ben = Counted(discord_bot.discord, "ben", "700000000000000002")
-    ready = await ana.fills(await ana.uses("manage"), zone="Nairobi")
+async def test_first_vote_takes_four_clicks(discord_bot: DiscordHarness) -> None:
+    ana = CountingUser(discord_bot.server, "ana", "700000000000000001", administrator=True)
+    ben = CountingUser(discord_bot.server, "ben", "700000000000000002")
+    ready = await ana.submit_modal(await ana.run_command("manage"), zone="Nairobi")
     assert "Time zone: Nairobi." in ready.text
-    poll = await ana.presses("Ask a first question", ready.data)
-    assert "Posted:" in (await ana.fills(poll, question="Do we meet on Tuesdays?")).text
-    card = await discord_bot.shows("Do we meet on Tuesdays?")
-    assert "0 of 1 voted" in text_of(card)
-    assert "You voted **yes**." in (await ana.presses("Yes", card)).text
-    await discord_bot.shows("1 of 1 voted")
-    assert (ana.presses_made, ana.windows) == (4, 2)
+    poll = await ana.click("Ask a first question", ready.data)
+    assert "Posted:" in (await ana.submit_modal(poll, question="Do we meet on Tuesdays?")).text
+    card = await discord_bot.wait_for_message("Do we meet on Tuesdays?")
+    assert "0 of 1 voted" in get_text(card)
+    assert "You voted **yes**." in (await ana.click("Yes", card)).text
+    await discord_bot.wait_for_message("1 of 1 voted")
+    assert (ana.click_count, ana.modal_count) == (4, 2)
 
-    asked = await ben.presses("No", card)
+    asked = await ben.click("No", card)
     assert "**You vote no.** Join" in asked.text
-    assert "You voted **no**." in (await ben.presses("Join", asked.data)).text, (
+    assert "You voted **no**." in (await ben.click("Join", asked.data)).text, (
         "the vote counts after one more click"
     )
-    await discord_bot.shows("2 of 2 voted")
-    assert (ben.presses_made, ben.windows) == (2, 0)
+    await discord_bot.wait_for_message("2 of 2 voted")
+    assert (ben.click_count, ben.modal_count) == (2, 0)

@@ -10,87 +10,89 @@ from typing import Any
 
 import pytest
 
-from adapters.discord.command_diff import differences
+from adapters.discord.command_diff import describe_command_diff
 from adapters.discord.platform import DiscordPlatform
 from bot.addresses import ChannelRef
-from bot.app.bootstrap import build
+from bot.app.bootstrap import build_app
 from bot.engine.platform import Services
 from bot.settings import Settings
 from bot.system import OffsetClock
 from tests.adapters.discord import payloads
-from tests.adapters.discord.fake_server import Discord, Fault
-from tests.adapters.discord.harness import Kept
-from tests.adapters.discord.test_payload import DECLARED
-from tests.adapters.discord.users import Somebody
-from tests.support.parsing import SPECS
-from tests.support.program import convenor
+from tests.adapters.discord.fake_server import FakeDiscord, InjectedFault
+from tests.adapters.discord.harness import InMemoryVault
+from tests.adapters.discord.test_manifest import MANIFEST
+from tests.adapters.discord.users import DiscordUser
+from tests.support.parsing import SIGNATURES
+from tests.support.program import run_convenor
 
 
 @pytest.fixture
-async def discord() -> AsyncIterator[Discord]:
-    server = Discord()
+async def discord() -> AsyncIterator[FakeDiscord]:
+    server = FakeDiscord()
     await server.start()
     yield server
     await server.stop()
-    assert server.wrong == []
+    assert server.violations == []
 
 
-def platform(discord: Discord, **more: str) -> DiscordPlatform[Any]:
+def make_platform(discord: FakeDiscord, **overrides: str) -> DiscordPlatform[Any]:
     environment: dict[str, Any] = {
         "DISCORD_TOKEN": discord.token,
-        "CONVENOR_DISCORD_API_URL": discord.base,
+        "CONVENOR_DISCORD_API_URL": discord.base_url,
         "CONVENOR_DISCORD_GATEWAY_URL": f"ws://127.0.0.1:{discord.port}/gateway",
-        **more,
+        **overrides,
     }
-    return DiscordPlatform(Settings(**environment), SPECS, OffsetClock(), pauses=(0.05, 1.0))
+    return DiscordPlatform(Settings(**environment), SIGNATURES, OffsetClock(), reconnect_delays=(0.05, 1.0))
 
 
-async def found(discord: Discord, *homes: ChannelRef, **more: str) -> str:
+async def run_checks(discord: FakeDiscord, *channels: ChannelRef, **overrides: str) -> str:
     """Run the platform's checks and return the results as text."""
-    results = await platform(discord, **more).check(homes)
-    return "\n".join(f"{result.about}: {result.found} {result.mend}" for result in results)
+    results = await make_platform(discord, **overrides).check(channels)
+    return "\n".join(f"{result.subject}: {result.finding} {result.remedy}" for result in results)
 
 
 # Configuration checks
 
 
-async def test_a_token_that_discord_refuses(discord: Discord) -> None:
-    report = await found(discord, DISCORD_TOKEN="not-the-token")
+async def test_check_reports_invalid_token(discord: FakeDiscord) -> None:
+    report = await run_checks(discord, DISCORD_TOKEN="not-the-token")
     assert "Discord refuses DISCORD_TOKEN" in report
     assert "discord.com/developers" in report
     assert "not-the-token" not in report
 
 
-async def test_a_discord_that_cannot_be_reached(discord: Discord) -> None:
-    report = await found(discord, CONVENOR_DISCORD_API_URL="http://127.0.0.1:1")
+async def test_check_reports_unreachable_api(discord: FakeDiscord) -> None:
+    report = await run_checks(discord, CONVENOR_DISCORD_API_URL="http://127.0.0.1:1")
     assert "Discord cannot be reached" in report
 
 
-async def test_commands_that_discord_was_not_told_of_yet(discord: Discord) -> None:
-    report = await found(discord)
+async def test_check_reports_unregistered_commands(discord: FakeDiscord) -> None:
+    report = await run_checks(discord)
     assert "the token is that of convenor" in report
-    assert f"client_id={payloads.APP}" in report
+    assert f"client_id={payloads.APPLICATION_ID}" in report
     assert "it does not know Make action, action" in report
     assert "convenor run" in report
 
 
-async def test_commands_that_are_as_they_should_be(discord: Discord) -> None:
-    discord.commands = [payloads.command(command, number) for number, command in enumerate(DECLARED.payload)]
+async def test_check_accepts_matching_commands(discord: FakeDiscord) -> None:
+    discord.commands = [
+        payloads.make_command(command, number) for number, command in enumerate(MANIFEST.payload)
+    ]
     for command in discord.commands:  # Discord omits empty and default values.
         for option in command.get("options", []):
             for name in ("required", "options"):
                 if not option.get(name):
                     option.pop(name, None)
-    assert "it knows all of ours" in await found(discord)
+    assert "it knows all of ours" in await run_checks(discord)
 
 
-async def test_commands_that_differ(discord: Discord) -> None:
-    registered = {command["name"]: payloads.command(command, 1) for command in DECLARED.payload}
+async def test_check_describes_command_differences(discord: FakeDiscord) -> None:
+    registered = {command["name"]: payloads.make_command(command, 1) for command in MANIFEST.payload}
     del registered["remind"]
     registered["poll"] = {**registered["poll"], "description": "What it said before."}
     registered["tea"] = {**registered["inbox"], "name": "tea"}
     discord.commands = list(registered.values())
-    report = await found(discord)
+    report = await run_checks(discord)
     assert (
         "it does not know remind; it knows tea, which we do not have; it knows other forms of poll" in report
     )
@@ -119,33 +121,33 @@ async def test_commands_that_differ(discord: Discord) -> None:
         ),
     ],
 )
-async def test_where_interactions_are_sent(
-    discord: Discord, endpoint_url: str | None, overrides: dict[str, str], expected: str
+async def test_check_reports_interactions_endpoint(
+    discord: FakeDiscord, endpoint_url: str | None, overrides: dict[str, str], expected: str
 ) -> None:
     discord.application["interactions_endpoint_url"] = endpoint_url
-    report = await found(discord, **overrides)
+    report = await run_checks(discord, **overrides)
     assert expected in report
     assert ("interactions" in report) is (bool(overrides) or endpoint_url is not None)
 
 
-def test_what_makes_a_difference() -> None:
+def test_command_diff_ignores_order_and_unrelated_fields() -> None:
     local = {"type": 1, "name": "me", "description": "Me", "contexts": [0, 1], "options": []}
     registered = {"id": "1", "name": "me", "type": 1, "description": "Me", "contexts": [1, 0], "nsfw": False}
-    assert differences([local], [registered]) == ""
+    assert describe_command_diff([local], [registered]) == ""
     for changed in (
         {"description": "You"},
         {"contexts": [0]},
         {"default_member_permissions": "0"},
         {"options": [{"type": 3, "name": "x", "description": "x"}]},
     ):
-        assert differences([local], [{**registered, **changed}]) == "it knows other forms of me"
+        assert describe_command_diff([local], [{**registered, **changed}]) == "it knows other forms of me"
     menu = {"type": 2, "name": "me"}
-    assert differences([local], [menu]) == "it does not know me; it knows me, which we do not have"
+    assert describe_command_diff([local], [menu]) == "it does not know me; it knows me, which we do not have"
 
 
-async def test_convenor_check_says_it(discord: Discord, tmp_path: Path) -> None:
-    environment = {"DISCORD_TOKEN": "wrong", "CONVENOR_DISCORD_API_URL": discord.base}
-    checked = await asyncio.to_thread(convenor, "check", folder=tmp_path, **environment)
+async def test_check_command_fails_on_invalid_token(discord: FakeDiscord, tmp_path: Path) -> None:
+    environment = {"DISCORD_TOKEN": "wrong", "CONVENOR_DISCORD_API_URL": discord.base_url}
+    checked = await asyncio.to_thread(run_convenor, "check", folder=tmp_path, **environment)
     assert checked.returncode != 0
     assert "Discord refuses DISCORD_TOKEN" in checked.stdout + checked.stderr
     assert "Traceback" not in checked.stderr
@@ -154,28 +156,33 @@ async def test_convenor_check_says_it(discord: Discord, tmp_path: Path) -> None:
 # Connections
 
 
-async def lives(discord: Discord, url: str, connections: int, told: int = 1, **more: str) -> None:
+async def assert_connects_and_responds(
+    discord: FakeDiscord, url: str, connections: int, sync_count: int = 1, **overrides: str
+) -> None:
     """Run the bot, and wait for this many connections, a response and this many command syncs."""
-    discord_platform = platform(discord, **more)
-    app = build(url, {"discord": discord_platform.gateway}, clock=OffsetClock())
+    discord_platform = make_platform(discord, **overrides)
+    app = build_app(url, {"discord": discord_platform.gateway}, clock=OffsetClock())
     await app.serve()
-    services = Services(engine=app.engine, vault=Kept(), clock=OffsetClock(), serve=_nowhere)
+    services = Services(
+        engine=app.engine, vault=InMemoryVault(), clock=OffsetClock(), add_route=_reject_route
+    )
     task = asyncio.create_task(discord_platform.run(services))
     try:
         connected = asyncio.create_task(
-            discord.until(lambda: discord.identified + discord.resumed >= connections)
+            discord.wait_until(lambda: discord.identify_count + discord.resume_count >= connections)
         )
         await asyncio.wait({connected, task}, return_when=asyncio.FIRST_COMPLETED)
         if task.done():
             connected.cancel()
             await task
         await connected
-        ana = Somebody(discord, "ana", "700000000000000001", administrator=True)
-        assert "Tea is ready." in (await ana.uses("group create", name="Tea")).text
-        sync_request = "PUT", f"/applications/{payloads.APP}/commands"
-        await discord.until(
+        ana = DiscordUser(discord, "ana", "700000000000000001", administrator=True)
+        assert "Tea is ready." in (await ana.run_command("group create", name="Tea")).text
+        sync_request = "PUT", f"/applications/{payloads.APPLICATION_ID}/commands"
+        await discord.wait_until(
             lambda: (
-                [(request.method, request.path) for request in discord.requests].count(sync_request) == told
+                [(request.method, request.path) for request in discord.requests].count(sync_request)
+                == sync_count
             )
         )
     finally:
@@ -185,7 +192,7 @@ async def lives(discord: Discord, url: str, connections: int, told: int = 1, **m
         await app.close()
 
 
-def _nowhere(method: str, path: str, serve: Any) -> None:
+def _reject_route(method: str, path: str, serve: Any) -> None:
     raise AssertionError("no HTTP route is expected in gateway mode")
 
 
@@ -198,53 +205,51 @@ def _nowhere(method: str, path: str, serve: Any) -> None:
         (4014, "Update Convenor"),
     ],
 )
-async def test_a_connection_that_discord_ends_until_something_is_done(
-    discord: Discord, story_url: str, code: int, expected: str
+async def test_fatal_close_code_is_reported_until_reconnected(
+    discord: FakeDiscord, story_url: str, code: int, expected: str
 ) -> None:
-    app = build(story_url, {}, clock=OffsetClock())
+    app = build_app(story_url, {}, clock=OffsetClock())
     readiness_checks: dict[str, Callable[[], Awaitable[str]]] = {}
     services = Services(
         engine=app.engine,
-        vault=Kept(),
+        vault=InMemoryVault(),
         clock=OffsetClock(),
-        serve=_nowhere,
-        report=readiness_checks.__setitem__,
+        add_route=_reject_route,
+        add_readiness_check=readiness_checks.__setitem__,
     )
-    discord.refuses = code
-    running = asyncio.create_task(platform(discord).run(services))
-    await discord.until(lambda: discord.refused > 1 or running.done())
+    discord.reject_code = code
+    running = asyncio.create_task(make_platform(discord).run(services))
+    await discord.wait_until(lambda: discord.reject_count > 1 or running.done())
     assert expected in await readiness_checks["discord"]()
-    discord.refuses = 0
-    await discord.until(lambda: discord.identified > 0 or running.done())
+    discord.reject_code = 0
+    await discord.wait_until(lambda: discord.identify_count > 0 or running.done())
     assert not running.done()
     running.cancel()
     await asyncio.wait({running})
     await app.close()
 
 
-async def test_connections_that_are_ended_for_now(discord: Discord, story_url: str) -> None:
-    discord.hangs_up = [1000, 4000, 4007, 4009]
-    await lives(discord, story_url, 5)
+async def test_bot_reconnects_after_temporary_close_codes(discord: FakeDiscord, story_url: str) -> None:
+    discord.close_codes = [1000, 4000, 4007, 4009]
+    await assert_connects_and_responds(discord, story_url, 5)
 
 
 @pytest.mark.slow
-async def test_commands_that_discord_takes_only_later_keep_nobody_waiting(
-    discord: Discord, story_url: str
-) -> None:
+async def test_delayed_command_sync_does_not_block_interactions(discord: FakeDiscord, story_url: str) -> None:
     """Discord limits command updates per day, and may have an outage."""
     limited = {"message": "You are being rate limited.", "retry_after": 1.5, "global": False}
     discord.faults += [
-        Fault("/applications", 429, headers={"Via": "1.1 google"}, body=limited, method="PUT"),
-        Fault("/applications", 503, body={"message": "no", "code": 0}, method="PUT"),
+        InjectedFault("/applications", 429, headers={"Via": "1.1 google"}, body=limited, method="PUT"),
+        InjectedFault("/applications", 503, body={"message": "no", "code": 0}, method="PUT"),
     ]
-    await lives(discord, story_url, 1, told=3)
+    await assert_connects_and_responds(discord, story_url, 1, sync_count=3)
     assert discord.commands
 
 
-async def test_commands_that_discord_refuses_do_not_end_it(
-    discord: Discord, story_url: str, caplog: pytest.LogCaptureFixture
+async def test_rejected_command_sync_does_not_stop_bot(
+    discord: FakeDiscord, story_url: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     refused = {"message": "Invalid Form Body", "code": 50035}
-    discord.faults.append(Fault("/applications", 400, body=refused, method="PUT"))
-    await lives(discord, story_url, 1)
+    discord.faults.append(InjectedFault("/applications", 400, body=refused, method="PUT"))
+    await assert_connects_and_responds(discord, story_url, 1)
     assert "commands refused" in caplog.text

@@ -7,299 +7,354 @@ from datetime import timedelta
 
 import pytest
 
-from adapters.discord.permissions import IN_THREADS, THREADS
+from adapters.discord.permissions import CREATE_PUBLIC_THREADS, SEND_MESSAGES_IN_THREADS
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, Paragraph
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
-from bot.i18n import Text, verbatim
-from bot.ports import Incomplete, SearchUnsupportedError
+from bot.i18n import Text, verbatim_text
+from bot.ports import PartialDeliveryError, SearchUnsupportedError
 from tests.adapters.discord import payloads
-from tests.adapters.discord.fake_server import Fault
-from tests.adapters.discord.test_gateway import HOME, NONCE, NOW, POSTS, Wire, view, harness
-from tests.adapters.discord.users import buttons, text_of
+from tests.adapters.discord.fake_server import InjectedFault
+from tests.adapters.discord.test_gateway import (
+    CHANNEL,
+    MESSAGES_PATH,
+    NONCE,
+    NOW,
+    GatewayHarness,
+    harness,
+    make_content,
+)
+from tests.adapters.discord.users import get_buttons, get_text
 
 __all__ = ["harness"]
 
-LONG = tuple(Paragraph(verbatim(letter * 3000)) for letter in "xyz")
-VOTE = ButtonRow((Button(Text("Vote"), "me"), Button(Text("Read it"), "help")))
-FOLLOWS = "More of it follows below."
-CUT = "The rest does not fit into this message."
+LONG_BLOCKS = tuple(Paragraph(verbatim_text(letter * 3000)) for letter in "xyz")
+VOTE_BUTTONS = ButtonRow((Button(Text("Vote"), "me"), Button(Text("Read it"), "help")))
+CONTINUATION_NOTICE = "More of it follows below."
+TRUNCATION_NOTICE = "The rest does not fit into this message."
 
 
-def standing(harness: Wire) -> dict[str, list[str]]:
+def get_texts_by_location(harness: GatewayHarness) -> dict[str, list[str]]:
     """Return the message texts, grouped under "channel" and "thread"."""
     texts: dict[str, list[str]] = {}
-    for message in harness.discord.messages.values():
-        texts.setdefault("channel" if message["channel_id"] == payloads.HOME else "thread", []).append(
-            text_of(message)
+    for message in harness.server.messages.values():
+        texts.setdefault("channel" if message["channel_id"] == payloads.CHANNEL_ID else "thread", []).append(
+            get_text(message)
         )
     return texts
 
 
-def whole(*texts: str) -> str:
-    return "".join("".join(texts).replace(FOLLOWS, "").split())
+def join_pages(*texts: str) -> str:
+    return "".join("".join(texts).replace(CONTINUATION_NOTICE, "").split())
 
 
-ALL = "".join(letter * 3000 for letter in "xyz")
+FULL_TEXT = "".join(letter * 3000 for letter in "xyz")
 
 
-async def test_the_first_stands_in_the_channel_and_the_others_in_its_thread(harness: Wire) -> None:
-    posted = await harness.gateway.post(HOME, view(Paragraph(Text("Tea, at length")), *LONG, VOTE))
-    texts = standing(harness)
+async def test_overflow_pages_are_posted_in_thread(harness: GatewayHarness) -> None:
+    posted = await harness.gateway.post(
+        CHANNEL, make_content(Paragraph(Text("Tea, at length")), *LONG_BLOCKS, VOTE_BUTTONS)
+    )
+    texts = get_texts_by_location(harness)
     assert len(texts["channel"]) == 1
-    assert texts["channel"][0].endswith(FOLLOWS)
-    assert whole(*texts["channel"], *texts["thread"]) == "Tea,atlength" + ALL
-    first = next(iter(harness.discord.messages))
-    assert list(buttons(harness.discord.messages[first])) == ["Vote", "Read it"]
-    assert {message["channel_id"] for message in harness.discord.messages.values()} == {payloads.HOME, first}
-    assert harness.discord.threads.known[first]["name"] == "Tea, at length"
+    assert texts["channel"][0].endswith(CONTINUATION_NOTICE)
+    assert join_pages(*texts["channel"], *texts["thread"]) == "Tea,atlength" + FULL_TEXT
+    first = next(iter(harness.server.messages))
+    assert list(get_buttons(harness.server.messages[first])) == ["Vote", "Read it"]
+    assert {message["channel_id"] for message in harness.server.messages.values()} == {
+        payloads.CHANNEL_ID,
+        first,
+    }
+    assert harness.server.threads.by_id[first]["name"] == "Tea, at length"
     assert MessageRef.parse(str(posted)) == posted
     nonces = [
-        request.body["nonce"] for request in harness.discord.requests if request.path.endswith("/messages")
+        request.body["nonce"] for request in harness.server.requests if request.path.endswith("/messages")
     ]
     assert len(set(nonces)) == 3
     assert max(map(len, nonces)) <= 25
 
 
-async def test_sent_again_each_page_stands_there_once(harness: Wire) -> None:
+async def test_resending_does_not_duplicate_pages(harness: GatewayHarness) -> None:
     """After a crash between two requests, the thread may already exist (error 160004)."""
-    posted = await harness.gateway.post(HOME, view(*LONG))
-    assert await harness.gateway.post(HOME, view(*LONG)) == posted
-    harness.clock.move(timedelta(minutes=10))
-    with pytest.raises(Incomplete) as first:  # An edit finds or adds the other pages.
-        await harness.gateway.find(HOME, NONCE, NOW)
-    assert await harness.gateway.edit(first.value.message, replace(view(*LONG), doubted=True)) == posted
-    assert len(harness.discord.messages) == 3
+    posted = await harness.gateway.post(CHANNEL, make_content(*LONG_BLOCKS))
+    assert await harness.gateway.post(CHANNEL, make_content(*LONG_BLOCKS)) == posted
+    harness.clock.advance(timedelta(minutes=10))
+    with pytest.raises(PartialDeliveryError) as first:  # An edit finds or adds the other pages.
+        await harness.gateway.find(CHANNEL, NONCE, NOW)
+    assert (
+        await harness.gateway.edit(
+            first.value.message, replace(make_content(*LONG_BLOCKS), may_be_duplicate=True)
+        )
+        == posted
+    )
+    assert len(harness.server.messages) == 3
 
 
-async def test_what_stops_in_the_midst_is_doubtful_and_completed(harness: Wire) -> None:
+async def test_interrupted_post_is_uncertain_and_can_be_completed(harness: GatewayHarness) -> None:
     # This prefix matches thread ids, but not the channel's id.
-    thread = Fault("/channels/1", 503, method="POST")
-    for fault in (Fault(POSTS, after=True, method="POST"), thread, replace(thread, status=0, after=True)):
-        harness.discord.faults.append(fault)
+    thread = InjectedFault("/channels/1", 503, method="POST")
+    for fault in (
+        InjectedFault(MESSAGES_PATH, after=True, method="POST"),
+        thread,
+        replace(thread, status=0, after=True),
+    ):
+        harness.server.faults.append(fault)
         with pytest.raises(GatewayError) as raised:
-            await harness.gateway.post(HOME, view(*LONG))
-        assert raised.value.fate is DeliveryOutcome.UNKNOWN
-    harness.clock.move(timedelta(minutes=10))
-    with pytest.raises(Incomplete) as incomplete:
-        await harness.gateway.find(HOME, NONCE, NOW)
-    harness.discord.forgets()
-    harness.discord.faults.append(thread)
+            await harness.gateway.post(CHANNEL, make_content(*LONG_BLOCKS))
+        assert raised.value.outcome is DeliveryOutcome.UNKNOWN
+    harness.clock.advance(timedelta(minutes=10))
+    with pytest.raises(PartialDeliveryError) as incomplete:
+        await harness.gateway.find(CHANNEL, NONCE, NOW)
+    harness.server.expire_nonces()
+    harness.server.faults.append(thread)
     with pytest.raises(GatewayError) as raised:
-        await harness.gateway.edit(incomplete.value.message, replace(view(*LONG), doubted=True))
-    with pytest.raises(Incomplete) as incomplete:  # The first page keeps its marker after the edit.
-        await harness.gateway.find(HOME, NONCE, NOW)
-    posted = await harness.gateway.edit(incomplete.value.message, replace(view(*LONG), doubted=True))
-    assert whole(*standing(harness)["channel"], *standing(harness)["thread"]) == ALL
-    assert await harness.gateway.edit(posted, view(*LONG)) == posted
-    assert len(harness.discord.messages) == 3
+        await harness.gateway.edit(
+            incomplete.value.message, replace(make_content(*LONG_BLOCKS), may_be_duplicate=True)
+        )
+    with pytest.raises(PartialDeliveryError) as incomplete:  # The first page keeps its marker after the edit.
+        await harness.gateway.find(CHANNEL, NONCE, NOW)
+    posted = await harness.gateway.edit(
+        incomplete.value.message, replace(make_content(*LONG_BLOCKS), may_be_duplicate=True)
+    )
+    assert (
+        join_pages(*get_texts_by_location(harness)["channel"], *get_texts_by_location(harness)["thread"])
+        == FULL_TEXT
+    )
+    assert await harness.gateway.edit(posted, make_content(*LONG_BLOCKS)) == posted
+    assert len(harness.server.messages) == 3
 
 
-async def test_a_card_that_was_there_already_shows_what_is_true_now(harness: Wire) -> None:
+async def test_deduplicated_card_is_updated_to_current_content(harness: GatewayHarness) -> None:
     """Discord recognises the nonce and keeps the content that it received first."""
-    before, now = replace(view(), card=True), replace(view(*LONG), card=True, doubted=True)
-    harness.lies("POST", after=True)
+    before, now = (
+        replace(make_content(), is_card=True),
+        replace(make_content(*LONG_BLOCKS), is_card=True, may_be_duplicate=True),
+    )
+    harness.fail_next_request("POST", after=True)
     with pytest.raises(GatewayError):
-        await harness.gateway.post(HOME, before)
-    assert await harness.gateway.find(HOME, NONCE, NOW) is None
-    await harness.gateway.post(HOME, now)
-    assert whole(*standing(harness)["channel"], *standing(harness)["thread"]) == ALL
+        await harness.gateway.post(CHANNEL, before)
+    assert await harness.gateway.find(CHANNEL, NONCE, NOW) is None
+    await harness.gateway.post(CHANNEL, now)
+    assert (
+        join_pages(*get_texts_by_location(harness)["channel"], *get_texts_by_location(harness)["thread"])
+        == FULL_TEXT
+    )
 
 
-async def test_what_was_added_before_a_refusal_is_in_doubt(harness: Wire) -> None:
+async def test_partly_applied_edit_is_uncertain(harness: GatewayHarness) -> None:
     """One page is added, the next is rejected, and the fallback edit of the first page is rate limited."""
-    single_page = await harness.gateway.post(HOME, view())
-    first = next(iter(harness.discord.messages))
+    single_page = await harness.gateway.post(CHANNEL, make_content())
+    first = next(iter(harness.server.messages))
     denied = {"message": "Missing Permissions", "code": 50013}
     limited = {"message": "no", "retry_after": 7.5, "global": False}
     headers = {"Via": "1.1 google"}
 
     def inject_faults() -> None:
-        harness.discord.faults += [
-            Fault(f"/channels/{first}/messages", 403, body=denied, method="POST"),
-            Fault(f"{POSTS}/", 429, headers=headers, body=limited, method="PATCH"),
+        harness.server.faults += [
+            InjectedFault(f"/channels/{first}/messages", 403, body=denied, method="POST"),
+            InjectedFault(f"{MESSAGES_PATH}/", 429, headers=headers, body=limited, method="PATCH"),
         ]
 
-    harness.discord.once_posted = inject_faults
+    harness.server.on_next_post = inject_faults
     with pytest.raises(GatewayError) as raised:
-        await harness.gateway.edit(single_page, view(*LONG))
-    assert raised.value.fate is DeliveryOutcome.UNKNOWN
+        await harness.gateway.edit(single_page, make_content(*LONG_BLOCKS))
+    assert raised.value.outcome is DeliveryOutcome.UNKNOWN
 
 
-async def test_the_limit_of_a_thread_says_nothing_of_the_channel(harness: Wire) -> None:
+async def test_thread_rate_limit_does_not_block_channel(harness: GatewayHarness) -> None:
     limited = {"message": "no", "retry_after": 2999.5, "global": False}
     headers = {"Via": "1.1 google"}
-    harness.discord.faults.append(Fault("/channels/1", 429, headers=headers, body=limited, method="POST"))
+    harness.server.faults.append(
+        InjectedFault("/channels/1", 429, headers=headers, body=limited, method="POST")
+    )
     with pytest.raises(GatewayError) as raised:
-        await harness.gateway.post(HOME, view(*LONG))
-    assert (raised.value.fate, raised.value.permanent) == (DeliveryOutcome.UNKNOWN, False)
+        await harness.gateway.post(CHANNEL, make_content(*LONG_BLOCKS))
+    assert (raised.value.outcome, raised.value.permanent) == (DeliveryOutcome.UNKNOWN, False)
     assert 2000 < (raised.value.retry_after or 0) <= 2999.5
-    await harness.gateway.post(HOME, view(nonce="b" * 24))
+    await harness.gateway.post(CHANNEL, make_content(nonce="b" * 24))
 
 
-@pytest.mark.parametrize("permission", [THREADS, IN_THREADS])
-async def test_where_a_permission_is_missing_they_follow_in_the_channel(
-    harness: Wire, permission: int
+@pytest.mark.parametrize("permission", [CREATE_PUBLIC_THREADS, SEND_MESSAGES_IN_THREADS])
+async def test_pages_are_posted_in_channel_without_thread_permission(
+    harness: GatewayHarness, permission: int
 ) -> None:
-    harness.discord.may &= ~permission
-    posted = await harness.gateway.post(HOME, view(*LONG, VOTE))
-    assert whole(*standing(harness)["channel"]) == ALL
-    assert await harness.gateway.post(HOME, view(*LONG, VOTE)) == posted
-    harness.clock.move(timedelta(minutes=10))
-    assert await harness.gateway.find(HOME, NONCE, NOW) == posted
-    await harness.gateway.edit(posted, view())
-    assert standing(harness) == {"channel": ["Tea at four.", *["This part is no longer needed."] * 2]}
-    assert await harness.gateway.edit(posted, view(*LONG, *LONG)) == posted
-    assert standing(harness)["channel"][-1].endswith(CUT), "the page count is fixed"
-    del harness.discord.messages[next(reversed(harness.discord.messages))]
-    single_page = await harness.gateway.edit(posted, view(*LONG))
-    first, second = standing(harness)["channel"]
-    assert first.endswith(CUT), "a deleted page is not reposted"
+    harness.server.bot_permissions &= ~permission
+    posted = await harness.gateway.post(CHANNEL, make_content(*LONG_BLOCKS, VOTE_BUTTONS))
+    assert join_pages(*get_texts_by_location(harness)["channel"]) == FULL_TEXT
+    assert await harness.gateway.post(CHANNEL, make_content(*LONG_BLOCKS, VOTE_BUTTONS)) == posted
+    harness.clock.advance(timedelta(minutes=10))
+    assert await harness.gateway.find(CHANNEL, NONCE, NOW) == posted
+    await harness.gateway.edit(posted, make_content())
+    assert get_texts_by_location(harness) == {
+        "channel": ["Tea at four.", *["This part is no longer needed."] * 2]
+    }
+    assert await harness.gateway.edit(posted, make_content(*LONG_BLOCKS, *LONG_BLOCKS)) == posted
+    assert get_texts_by_location(harness)["channel"][-1].endswith(TRUNCATION_NOTICE), (
+        "the page count is fixed"
+    )
+    del harness.server.messages[next(reversed(harness.server.messages))]
+    single_page = await harness.gateway.edit(posted, make_content(*LONG_BLOCKS))
+    first, second = get_texts_by_location(harness)["channel"]
+    assert first.endswith(TRUNCATION_NOTICE), "a deleted page is not reposted"
     assert second == "This part is no longer needed."
-    assert await harness.gateway.edit(single_page, view()) == single_page
+    assert await harness.gateway.edit(single_page, make_content()) == single_page
 
 
 @pytest.mark.parametrize(
     "channel",
     [
         ChannelRef.private(AccountRef("discord", "", "700000000000000001")),
-        ChannelRef("discord", payloads.GUILD, payloads.HOME, "400000000000000009"),
+        ChannelRef("discord", payloads.GUILD_ID, payloads.CHANNEL_ID, "400000000000000009"),
     ],
 )
-async def test_there_is_no_thread_in_a_thread_nor_in_private(harness: Wire, channel: ChannelRef) -> None:
-    posted = await harness.gateway.post(channel, view(*LONG))
-    assert not harness.discord.threads.known
-    assert len({message["channel_id"] for message in harness.discord.messages.values()}) == 1
-    assert whole(*map(text_of, harness.discord.messages.values())) == ALL
-    last = next(reversed(harness.discord.messages))
-    harness.clock.move(timedelta(minutes=10))
-    del harness.discord.messages[last]
+async def test_no_thread_is_created_in_thread_or_dm(harness: GatewayHarness, channel: ChannelRef) -> None:
+    posted = await harness.gateway.post(channel, make_content(*LONG_BLOCKS))
+    assert not harness.server.threads.by_id
+    assert len({message["channel_id"] for message in harness.server.messages.values()}) == 1
+    assert join_pages(*map(get_text, harness.server.messages.values())) == FULL_TEXT
+    last = next(reversed(harness.server.messages))
+    harness.clock.advance(timedelta(minutes=10))
+    del harness.server.messages[last]
     with pytest.raises(SearchUnsupportedError):
         await harness.gateway.find(channel, NONCE, NOW)
-    short = await harness.gateway.post(channel, view(nonce="b" * 24))
-    assert await harness.gateway.edit(short, view(*LONG)) == short
+    short = await harness.gateway.post(channel, make_content(nonce="b" * 24))
+    assert await harness.gateway.edit(short, make_content(*LONG_BLOCKS)) == short
     assert posted != short
 
 
-async def test_a_card_that_grows_and_shrinks(harness: Wire) -> None:
-    single_page = await harness.gateway.post(HOME, view())
-    grown = await harness.gateway.edit(single_page, view(*LONG, VOTE))
-    assert whole(*standing(harness)["channel"], *standing(harness)["thread"]) == ALL
-    assert await harness.gateway.edit(grown, view()) == grown
-    assert standing(harness) == {
+async def test_card_can_grow_and_shrink(harness: GatewayHarness) -> None:
+    single_page = await harness.gateway.post(CHANNEL, make_content())
+    grown = await harness.gateway.edit(single_page, make_content(*LONG_BLOCKS, VOTE_BUTTONS))
+    assert (
+        join_pages(*get_texts_by_location(harness)["channel"], *get_texts_by_location(harness)["thread"])
+        == FULL_TEXT
+    )
+    assert await harness.gateway.edit(grown, make_content()) == grown
+    assert get_texts_by_location(harness) == {
         "channel": ["Tea at four."],
         "thread": ["This part is no longer needed."] * 2,
     }
-    longer = await harness.gateway.edit(grown, view(*LONG, *LONG[:1]))
-    assert whole(*standing(harness)["channel"], *standing(harness)["thread"]) == ALL + "x" * 3000
-    again = await harness.gateway.edit(grown, replace(view(*LONG, *LONG[:1]), doubted=True))
+    longer = await harness.gateway.edit(grown, make_content(*LONG_BLOCKS, *LONG_BLOCKS[:1]))
+    assert (
+        join_pages(*get_texts_by_location(harness)["channel"], *get_texts_by_location(harness)["thread"])
+        == FULL_TEXT + "x" * 3000
+    )
+    again = await harness.gateway.edit(
+        grown, replace(make_content(*LONG_BLOCKS, *LONG_BLOCKS[:1]), may_be_duplicate=True)
+    )
     assert again == longer, "pages from an uncertain attempt are reused"
-    assert len(harness.discord.messages) == 4
-    assert await harness.gateway.edit(single_page, replace(view(), doubted=True)) == longer
-    assert standing(harness)["thread"] == ["This part is no longer needed."] * 3, (
+    assert len(harness.server.messages) == 4
+    assert await harness.gateway.edit(single_page, replace(make_content(), may_be_duplicate=True)) == longer
+    assert get_texts_by_location(harness)["thread"] == ["This part is no longer needed."] * 3, (
         "recovered pages are blanked"
     )
 
 
-async def test_what_was_added_is_looked_for_and_else_nothing_is_added(harness: Wire) -> None:
-    single_page = await harness.gateway.post(HOME, view())
-    grown = await harness.gateway.edit(single_page, view(*LONG))
-    harness.discord.forgets()
-    uncertain = replace(view(*LONG), doubted=True)
+async def test_uncertain_edit_reuses_existing_pages_or_truncates(harness: GatewayHarness) -> None:
+    single_page = await harness.gateway.post(CHANNEL, make_content())
+    grown = await harness.gateway.edit(single_page, make_content(*LONG_BLOCKS))
+    harness.server.expire_nonces()
+    uncertain = replace(make_content(*LONG_BLOCKS), may_be_duplicate=True)
     assert await harness.gateway.edit(single_page, uncertain) == grown
-    first = next(iter(harness.discord.messages))
+    first = next(iter(harness.server.messages))
     denied = {"message": "Missing Access", "code": 50001}
-    harness.discord.faults.append(Fault(f"/channels/{first}/messages", 403, body=denied, method="GET"))
+    harness.server.faults.append(InjectedFault(f"/channels/{first}/messages", 403, body=denied, method="GET"))
     truncated = await harness.gateway.edit(single_page, uncertain)
-    assert standing(harness)["channel"][0].endswith(CUT)
-    assert await harness.gateway.edit(truncated, view(*LONG)) == truncated
-    assert len(harness.discord.messages) == 3
+    assert get_texts_by_location(harness)["channel"][0].endswith(TRUNCATION_NOTICE)
+    assert await harness.gateway.edit(truncated, make_content(*LONG_BLOCKS)) == truncated
+    assert len(harness.server.messages) == 3
 
 
-async def test_a_thread_that_was_put_away_is_taken_out_again(harness: Wire) -> None:
-    posted = await harness.gateway.post(HOME, view(*LONG))
-    first = next(iter(harness.discord.messages))
-    harness.discord.threads.archived.add(first)
-    assert await harness.gateway.edit(posted, view()) == posted
-    assert standing(harness)["thread"] == ["This part is no longer needed."] * 2
-    assert not harness.discord.threads.archived
-    assert await harness.gateway.edit(posted, view()) == posted
+async def test_archived_thread_is_unarchived(harness: GatewayHarness) -> None:
+    posted = await harness.gateway.post(CHANNEL, make_content(*LONG_BLOCKS))
+    first = next(iter(harness.server.messages))
+    harness.server.threads.archived.add(first)
+    assert await harness.gateway.edit(posted, make_content()) == posted
+    assert get_texts_by_location(harness)["thread"] == ["This part is no longer needed."] * 2
+    assert not harness.server.threads.archived
+    assert await harness.gateway.edit(posted, make_content()) == posted
 
 
 @pytest.mark.parametrize("condition", ["deleted", "a message of it deleted", "closed", "never allowed"])
-async def test_without_its_thread_the_first_message_has_to_do(harness: Wire, condition: str) -> None:
-    posted = await harness.gateway.post(HOME, view(*(() if condition == "never allowed" else LONG)))
-    first = next(iter(harness.discord.messages))
+async def test_message_is_truncated_when_thread_is_unusable(harness: GatewayHarness, condition: str) -> None:
+    posted = await harness.gateway.post(
+        CHANNEL, make_content(*(() if condition == "never allowed" else LONG_BLOCKS))
+    )
+    first = next(iter(harness.server.messages))
     match condition:
         case "deleted":
-            harness.discord.threads.delete(first)
+            harness.server.threads.delete(first)
         case "a message of it deleted":
-            del harness.discord.messages[next(reversed(harness.discord.messages))]
+            del harness.server.messages[next(reversed(harness.server.messages))]
         case "closed":
-            harness.discord.threads.archived.add(first)
-            harness.discord.threads.locked.add(first)
+            harness.server.threads.archived.add(first)
+            harness.server.threads.locked.add(first)
         case _:
-            harness.discord.may &= ~THREADS
-    single_page = await harness.gateway.edit(posted, view(*LONG, VOTE))
-    message = harness.discord.messages[first]
-    assert text_of(message).endswith(CUT)
-    assert list(buttons(message)) == ["Vote", "Read it"]
+            harness.server.bot_permissions &= ~CREATE_PUBLIC_THREADS
+    single_page = await harness.gateway.edit(posted, make_content(*LONG_BLOCKS, VOTE_BUTTONS))
+    message = harness.server.messages[first]
+    assert get_text(message).endswith(TRUNCATION_NOTICE)
+    assert list(get_buttons(message)) == ["Vote", "Read it"]
     if condition == "a message of it deleted":
-        assert standing(harness)["thread"] == ["This part is no longer needed."], (
+        assert get_texts_by_location(harness)["thread"] == ["This part is no longer needed."], (
             "the remaining page is blanked"
         )
-    before = len(harness.discord.requests)
-    assert await harness.gateway.edit(single_page, view(*LONG)) == single_page, "no new thread is created"
-    assert len(harness.discord.requests) == before + 1
+    before = len(harness.server.requests)
+    assert await harness.gateway.edit(single_page, make_content(*LONG_BLOCKS)) == single_page, (
+        "no new thread is created"
+    )
+    assert len(harness.server.requests) == before + 1
 
 
-async def test_when_the_first_was_deleted_the_rest_is_left(harness: Wire) -> None:
-    posted = await harness.gateway.post(HOME, view(*LONG))
-    del harness.discord.messages[next(iter(harness.discord.messages))]
-    before = standing(harness)
+async def test_thread_is_unchanged_when_first_page_is_deleted(harness: GatewayHarness) -> None:
+    posted = await harness.gateway.post(CHANNEL, make_content(*LONG_BLOCKS))
+    del harness.server.messages[next(iter(harness.server.messages))]
+    before = get_texts_by_location(harness)
     with pytest.raises(GatewayError) as raised:
-        await harness.gateway.edit(posted, view())
-    assert (raised.value.permanent, raised.value.hindrance) == (True, DeliveryFailure.DELETED)
-    assert standing(harness) == before
+        await harness.gateway.edit(posted, make_content())
+    assert (raised.value.permanent, raised.value.failure) == (True, DeliveryFailure.DELETED)
+    assert get_texts_by_location(harness) == before
 
 
-async def test_nothing_follows_what_was_deleted_meanwhile(harness: Wire) -> None:
+async def test_no_pages_follow_a_deleted_first_page(harness: GatewayHarness) -> None:
     deleted = {"message": "Unknown Message", "code": 10008}
-    harness.discord.faults.append(Fault(f"{POSTS}/", 404, body=deleted, method="POST"))
+    harness.server.faults.append(InjectedFault(f"{MESSAGES_PATH}/", 404, body=deleted, method="POST"))
     with pytest.raises(GatewayError) as raised:
-        await harness.gateway.post(HOME, view(*LONG))
-    assert raised.value.hindrance is DeliveryFailure.DELETED
-    assert len(harness.discord.messages) == 1
+        await harness.gateway.post(CHANNEL, make_content(*LONG_BLOCKS))
+    assert raised.value.failure is DeliveryFailure.DELETED
+    assert len(harness.server.messages) == 1
 
 
-async def test_of_a_card_all_buttons_are_in_the_channel(harness: Wire) -> None:
+async def test_all_card_buttons_are_on_first_page(harness: GatewayHarness) -> None:
     blocks: tuple[Block, ...] = (
-        *LONG[:2],
-        VOTE,
+        *LONG_BLOCKS[:2],
+        VOTE_BUTTONS,
         Paragraph(Text("Or type it.")),
-        LONG[2],
+        LONG_BLOCKS[2],
         ButtonRow((Button(Text("Details"), "me", (("a", "b"),)),)),
     )
-    await harness.gateway.post(HOME, replace(view(*blocks), card=True))
-    await harness.gateway.post(HOME, view(*blocks, nonce="b" * 24))
+    await harness.gateway.post(CHANNEL, replace(make_content(*blocks), is_card=True))
+    await harness.gateway.post(CHANNEL, make_content(*blocks, nonce="b" * 24))
     card, post = (
-        message for message in harness.discord.messages.values() if message["channel_id"] == payloads.HOME
+        message
+        for message in harness.server.messages.values()
+        if message["channel_id"] == payloads.CHANNEL_ID
     )
-    assert list(buttons(card)) == ["Vote", "Read it", "Details"]
-    assert list(buttons(post)) == ["Details"], "other messages keep buttons with their text"
+    assert list(get_buttons(card)) == ["Vote", "Read it", "Details"]
+    assert list(get_buttons(post)) == ["Details"], "other messages keep buttons with their text"
     shown = [
-        list(buttons(message))
-        for message in harness.discord.messages.values()
-        if message["channel_id"] != payloads.HOME
+        list(get_buttons(message))
+        for message in harness.server.messages.values()
+        if message["channel_id"] != payloads.CHANNEL_ID
     ]
     assert shown.count(["Vote", "Read it"]) == 1
 
 
-async def test_many_buttons_stand_close_together(harness: Wire) -> None:
+async def test_many_buttons_are_packed_into_five_rows(harness: GatewayHarness) -> None:
     rows = tuple(ButtonRow((Button(Text("Vote"), "me", (("a", str(index)),)),)) for index in range(25))
-    await harness.gateway.post(HOME, replace(view(*LONG, *rows), card=True))
-    first, *others = harness.discord.messages.values()
+    await harness.gateway.post(CHANNEL, replace(make_content(*LONG_BLOCKS, *rows), is_card=True))
+    first, *others = harness.server.messages.values()
     assert (
         len([component for component in first["components"][0]["components"] if component["type"] == 1]) == 5
     )
-    assert not any(map(buttons, others))
+    assert not any(map(get_buttons, others))

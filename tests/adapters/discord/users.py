@@ -5,224 +5,246 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from bot.models.arguments import quote
+from bot.models.arguments import quote_argument
 from tests.adapters.discord import payloads
-from tests.adapters.discord.fake_server import Discord
+from tests.adapters.discord.fake_server import FakeDiscord
 
-_TYPES = {bool: 5, int: 4, str: 3}
-_PRIVATE = 1 << 6
+_OPTION_TYPES = {bool: 5, int: 4, str: 3}
+_EPHEMERAL_FLAG = 1 << 6
 
 
 @dataclass(slots=True)
-class Heard:
+class BotResponse:
     """The bot's response to an interaction: an ephemeral message, a modal or autocomplete choices."""
 
-    answer: dict[str, Any]
-    followed: list[dict[str, Any]] = field(default_factory=list)
+    payload: dict[str, Any]
+    followups: list[dict[str, Any]] = field(default_factory=list)
 
     @property
-    def kind(self) -> int:
+    def callback_type(self) -> int:
         """The interaction callback type, such as 4 for a message or 9 for a modal."""
-        return int(self.answer["type"])
+        return int(self.payload["type"])
 
     @property
     def data(self) -> dict[str, Any]:
         """The message, modal or choices."""
-        data: dict[str, Any] = self.answer["data"]
+        data: dict[str, Any] = self.payload["data"]
         return data
 
     @property
     def text(self) -> str:
         """The message's text."""
-        return text_of(self.data)
+        return get_text(self.data)
 
 
-def text_of(message: dict[str, Any]) -> str:
+def get_text(message: dict[str, Any]) -> str:
     """Return the text of a message's components, or else its `content`."""
     texts = [
-        component["content"] for component in _all(message.get("components", ())) if component["type"] == 10
+        component["content"]
+        for component in _flatten_components(message.get("components", ()))
+        if component["type"] == 10
     ]
     return "\n".join(texts) or message.get("content") or ""
 
 
-def buttons(message: dict[str, Any]) -> dict[str, str]:
+def get_buttons(message: dict[str, Any]) -> dict[str, str]:
     """Return the custom ids of a message's buttons, by label."""
     return {
         component["label"]: component["custom_id"]
-        for component in _all(message.get("components", ()))
+        for component in _flatten_components(message.get("components", ()))
         if component["type"] == 2 and "custom_id" in component  # Link buttons have no custom id.
     }
 
 
-def select(message: dict[str, Any], label: str = "") -> dict[str, Any]:
+def get_select(message: dict[str, Any], label: str = "") -> dict[str, Any]:
     """Return a message's first select menu, or the first that has an option with this label."""
     return next(
         component
-        for component in _all(message.get("components", ()))
+        for component in _flatten_components(message.get("components", ()))
         if component["type"] == 3
         and (not label or any(option["label"] == label for option in component["options"]))
     )
 
 
-def _all(components: Any) -> list[dict[str, Any]]:
+def _flatten_components(components: Any) -> list[dict[str, Any]]:
     flat: list[dict[str, Any]] = []
     for component in components:
         flat.append(component)
-        flat += _all(component.get("components", ()))
+        flat += _flatten_components(component.get("components", ()))
     return flat
 
 
-def _edited(before: dict[str, Any], edit: dict[str, Any]) -> dict[str, Any]:
-    return {**edit, "flags": edit.get("flags", 0) | (before.get("flags", 0) & _PRIVATE)}
+def _apply_edit(original: dict[str, Any], edit: dict[str, Any]) -> dict[str, Any]:
+    return {**edit, "flags": edit.get("flags", 0) | (original.get("flags", 0) & _EPHEMERAL_FLAG)}
 
 
-def _initial_value(field: dict[str, Any]) -> str:
+def _get_initial_value(field: dict[str, Any]) -> str:
     chosen = [str(option["value"]) for option in field.get("options", ()) if option.get("default")]
     chosen += [default["id"] for default in field.get("default_values", ())]
     return " | ".join(chosen) or str(field.get("value", ""))
 
 
 @dataclass(slots=True)
-class Somebody:
+class DiscordUser:
     """A guild member who interacts with the bot."""
 
-    discord: Discord
+    server: FakeDiscord
     name: str
-    number: str
+    user_id: str
     administrator: bool = False
-    channel: str = payloads.HOME
+    channel_id: str = payloads.CHANNEL_ID
     """The guild channel or thread that the user is in."""
-    forum: str = ""
+    parent_id: str = ""
     """The parent channel or forum, if the user is in a thread."""
-    guild: str = payloads.GUILD
+    guild_id: str = payloads.GUILD_ID
     in_private_thread: bool = False
 
     @property
-    def user(self) -> dict[str, Any]:
+    def user_payload(self) -> dict[str, Any]:
         """The Discord user object."""
-        return payloads.user(self.number, self.name)
+        return payloads.make_user(self.user_id, self.name)
 
-    async def uses(self, path: str, *, private: bool = False, **given: Any) -> Heard:
+    async def run_command(self, path: str, *, private: bool = False, **arguments: Any) -> BotResponse:
         """Run a slash command, such as `run_command("poll", question="Tea?")`.
 
         A command or option that is not registered with Discord is typed after `/wg`.
         """
-        registered = {command["name"]: command.get("options", ()) for command in self.discord.commands}
+        registered = {command["name"]: command.get("options", ()) for command in self.server.commands}
         if (
-            not given.keys() <= {option["name"] for option in registered.get(path, ())}
+            not arguments.keys() <= {option["name"] for option in registered.get(path, ())}
             or path not in registered
         ):
-            options = (f"{name}:{quote(value)}" for name, value in given.items())
-            path, given = "wg", {"line": " ".join((path, *options))}
-        payload = self._payload(2, self._command(path, given), private=private)
-        return await self._sent(payload, "APIChatInputApplicationCommandInteraction")
+            options = (f"{name}:{quote_argument(value)}" for name, value in arguments.items())
+            path, arguments = "wg", {"line": " ".join((path, *options))}
+        payload = self._make_interaction(2, self._make_command_data(path, arguments), private=private)
+        return await self._send_interaction(payload, "APIChatInputApplicationCommandInteraction")
 
-    async def wonders(self, path: str, param: str, typed: str, **given: Any) -> list[dict[str, Any]]:
+    async def autocomplete(self, path: str, param: str, text: str, **arguments: Any) -> list[dict[str, Any]]:
         """Return the autocomplete choices for text typed into an option."""
-        data = self._command(path, {**given, param: typed})
+        data = self._make_command_data(path, {**arguments, param: text})
         for option in data["options"]:
             if option["name"] == param:
                 option["focused"] = True
-        response = await self._sent(self._payload(4, data), "APIApplicationCommandAutocompleteInteraction")
+        response = await self._send_interaction(
+            self._make_interaction(4, data), "APIApplicationCommandAutocompleteInteraction"
+        )
         choices: list[dict[str, Any]] = response.data["choices"]
         return choices
 
-    async def presses(self, label: str, on: dict[str, Any]) -> Heard:
+    async def click(self, label: str, on: dict[str, Any]) -> BotResponse:
         """Click the button with this label on a message."""
-        return await self.presses_token(buttons(on)[label], on)
+        return await self.click_custom_id(get_buttons(on)[label], on)
 
-    async def picks(self, *labels: str, on: dict[str, Any]) -> Heard:
+    async def select_options(self, *labels: str, on: dict[str, Any]) -> BotResponse:
         """Choose options by label from one select menu on a message."""
-        menu = select(on, labels[0])
+        menu = get_select(on, labels[0])
         values = {option["label"]: option["value"] for option in menu["options"]}
-        return await self.picks_values(menu["custom_id"], [values[label] for label in labels], on)
+        return await self.select_values(menu["custom_id"], [values[label] for label in labels], on)
 
-    async def picks_values(self, token: str, values: list[str], on: dict[str, Any]) -> Heard:
+    async def select_values(self, custom_id: str, values: list[str], on: dict[str, Any]) -> BotResponse:
         """Submit raw values for a select menu."""
-        return await self._acts({"component_type": 3, "custom_id": token, "id": 2, "values": values}, on)
-
-    async def presses_token(self, token: str, on: dict[str, Any]) -> Heard:
-        """Send a button click with any custom id."""
-        return await self._acts({"component_type": 2, "custom_id": token, "id": 2}, on)
-
-    async def _acts(self, data: dict[str, Any], on: dict[str, Any]) -> Heard:
-        payload = self._payload(3, data)
-        payload["message"] = (
-            on if "author" in on else payloads.message(payloads.snowflake(), payloads.HOME, on)
+        return await self._send_component_interaction(
+            {"component_type": 3, "custom_id": custom_id, "id": 2, "values": values}, on
         )
-        return await self._sent(payload, "APIMessageComponentInteraction")
 
-    async def fills(self, form: Heard, **given: str) -> Heard:
+    async def click_custom_id(self, custom_id: str, on: dict[str, Any]) -> BotResponse:
+        """Send a button click with any custom id."""
+        return await self._send_component_interaction(
+            {"component_type": 2, "custom_id": custom_id, "id": 2}, on
+        )
+
+    async def _send_component_interaction(self, data: dict[str, Any], on: dict[str, Any]) -> BotResponse:
+        payload = self._make_interaction(3, data)
+        payload["message"] = (
+            on
+            if "author" in on
+            else payloads.make_message(payloads.make_snowflake(), payloads.CHANNEL_ID, on)
+        )
+        return await self._send_interaction(payload, "APIMessageComponentInteraction")
+
+    async def submit_modal(self, modal: BotResponse, **arguments: str) -> BotResponse:
         """Submit a modal. Fields that are not given keep their initial values.
 
         If the response was deferred, its button is clicked first to open the modal.
         """
-        while form.kind != 9:
-            form = await self.presses("Open the form", form.data)
+        while modal.callback_type != 9:
+            modal = await self.click("Open the form", modal.data)
         components = []
-        for index, label in enumerate(form.data["components"], 1):
+        for index, label in enumerate(modal.data["components"], 1):
             if label["type"] == 10:
                 continue
             field = label["component"]
             name = field["custom_id"]
-            value = given.get(name, _initial_value(field))
+            value = arguments.get(name, _get_initial_value(field))
             filled: dict[str, Any] = {"type": field["type"], "id": index + 10, "custom_id": name}
             if field["type"] in (3, 5, 6, 22):
                 filled["values"] = [part.strip() for part in value.split("|")] if value else []
             else:
                 filled["value"] = value if value or field["type"] == 4 else None
             components.append({"type": 18, "id": index, "component": filled})
-        data = {"custom_id": form.data["custom_id"], "components": components}
-        return await self._sent(self._payload(5, data), "APIModalSubmitInteraction")
+        data = {"custom_id": modal.data["custom_id"], "components": components}
+        return await self._send_interaction(self._make_interaction(5, data), "APIModalSubmitInteraction")
 
-    async def chooses(self, name: str, text: str) -> Heard:
+    async def run_context_menu(self, name: str, text: str) -> BotResponse:
         """Run a context menu command on a message that contains `text`."""
-        message_id = payloads.snowflake()
+        message_id = payloads.make_snowflake()
         message = {
-            **payloads.message(message_id, payloads.HOME, {"content": text}),
-            "author": payloads.user("700000000000000009", "zoe"),
+            **payloads.make_message(message_id, payloads.CHANNEL_ID, {"content": text}),
+            "author": payloads.make_user("700000000000000009", "zoe"),
         }
         data = {
-            "id": payloads.snowflake(),
+            "id": payloads.make_snowflake(),
             "name": name,
             "type": 3,
             "target_id": message_id,
             "resolved": {"messages": {message_id: message}},
         }
-        return await self._sent(self._payload(2, data), "APIMessageApplicationCommandInteraction")
+        return await self._send_interaction(
+            self._make_interaction(2, data), "APIMessageApplicationCommandInteraction"
+        )
 
-    def _payload(self, kind: int, data: dict[str, Any], *, private: bool = False) -> dict[str, Any]:
-        dm_channel_id = self.discord.private.setdefault(self.number, payloads.snowflake()) if private else ""
-        payload = payloads.interaction(
-            kind, data, self.user, private=dm_channel_id, administrator=self.administrator
+    def _make_interaction(
+        self, interaction_type: int, data: dict[str, Any], *, private: bool = False
+    ) -> dict[str, Any]:
+        dm_channel_id = (
+            self.server.dm_channels.setdefault(self.user_id, payloads.make_snowflake()) if private else ""
+        )
+        payload = payloads.make_interaction(
+            interaction_type,
+            data,
+            self.user_payload,
+            dm_channel_id=dm_channel_id,
+            administrator=self.administrator,
         )
         if not private:
-            payload["app_permissions"] = str(self.discord.may)
-            payload["member"]["roles"] = self.discord.roles.get(self.number, [])
+            payload["app_permissions"] = str(self.server.bot_permissions)
+            payload["member"]["roles"] = self.server.member_roles.get(self.user_id, [])
             channel_payload = (
-                payloads.post(self.channel, self.forum) | ({"type": 12} if self.in_private_thread else {})
-                if self.forum
-                else {**payload["channel"], "id": self.channel}
+                payloads.make_forum_post(self.channel_id, self.parent_id)
+                | ({"type": 12} if self.in_private_thread else {})
+                if self.parent_id
+                else {**payload["channel"], "id": self.channel_id}
             )
-            payload |= {"guild_id": self.guild, "channel_id": self.channel, "channel": channel_payload}
+            payload |= {"guild_id": self.guild_id, "channel_id": self.channel_id, "channel": channel_payload}
         return payload
 
-    def _command(self, path: str, given: dict[str, Any]) -> dict[str, Any]:
+    def _make_command_data(self, path: str, arguments: dict[str, Any]) -> dict[str, Any]:
         options: list[dict[str, Any]] = [
-            {"name": name, "type": _TYPES[type(value)], "value": value} for name, value in given.items()
+            {"name": name, "type": _OPTION_TYPES[type(value)], "value": value}
+            for name, value in arguments.items()
         ]
-        return {"id": payloads.snowflake(), "name": path, "type": 1, "options": options}
+        return {"id": payloads.make_snowflake(), "name": path, "type": 1, "options": options}
 
-    async def _sent(self, payload: dict[str, Any], schema: str) -> Heard:
-        return await self.hears(payload, await self.discord.interact(payload, schema))
+    async def _send_interaction(self, payload: dict[str, Any], schema: str) -> BotResponse:
+        return await self.wait_for_response(payload, await self.server.send_interaction(payload, schema))
 
-    async def hears(self, payload: dict[str, Any], answer: dict[str, Any]) -> Heard:
+    async def wait_for_response(self, payload: dict[str, Any], callback: dict[str, Any]) -> BotResponse:
         """Return the final response, waiting for it if it was deferred. An edited message stays ephemeral."""
-        if answer["type"] == 5:
+        if callback["type"] == 5:
             token = payload["token"]
-            await self.discord.until(lambda: bool(self.discord.followed.get(token)))
-            first, *others = self.discord.followed[token]
-            return Heard({"type": 4, "data": _edited(answer["data"], first)}, others)
-        if answer["type"] == 7:
-            return Heard({**answer, "data": _edited(payload["message"], answer["data"])})
-        return Heard(answer)
+            await self.server.wait_until(lambda: bool(self.server.followups.get(token)))
+            first, *others = self.server.followups[token]
+            return BotResponse({"type": 4, "data": _apply_edit(callback["data"], first)}, others)
+        if callback["type"] == 7:
+            return BotResponse({**callback, "data": _apply_edit(payload["message"], callback["data"])})
+        return BotResponse(callback)

@@ -9,14 +9,14 @@ from email.message import EmailMessage
 from email.policy import default
 from email.utils import parseaddr
 
-from tests.adapters.email.imap_server import US, PostOffice
-from tests.support.harness import PATIENCE
+from tests.adapters.email.imap_server import BOT_ADDRESS, MailServer
+from tests.support.harness import TIMEOUT_SECONDS
 
-LIST = "dnswg@example.org"
+LIST_ADDRESS = "dnswg@example.org"
 
 
 @dataclass(slots=True)
-class MailingList:
+class FakeMailingList:
     """A mailing list with a public archive.
 
     Attributes:
@@ -24,43 +24,43 @@ class MailingList:
         archive: All posts, oldest first.
     """
 
-    office: PostOffice
-    hides: bool = False
+    mail_server: MailServer
+    rewrites_from: bool = False
     archive: list[EmailMessage] = field(default_factory=list)
-    _news: asyncio.Event = field(default_factory=asyncio.Event)
+    _post_arrived: asyncio.Event = field(default_factory=asyncio.Event)
 
     def __post_init__(self) -> None:
-        self.office.site.letters.mailboxes[LIST] = self.takes
+        self.mail_server.site.mail_server.mailboxes[LIST_ADDRESS] = self.receive
 
-    async def takes(self, raw: bytes) -> None:
+    async def receive(self, raw: bytes) -> None:
         email = message_from_bytes(raw, policy=default)
         assert isinstance(email, EmailMessage)
         name, address = parseaddr(str(email["From"]))
         email["List-Id"], email["Precedence"] = "<dnswg.example.org>", "list"
-        email["List-Post"] = f"<mailto:{LIST}>"
-        if self.hides:
+        email["List-Post"] = f"<mailto:{LIST_ADDRESS}>"
+        if self.rewrites_from:
             del email["Reply-To"]
-            email["Reply-To"] = f"{LIST}, {name} <{address}>"
-            email.replace_header("From", f"{name} via Dnswg <{LIST}>")
+            email["Reply-To"] = f"{LIST_ADDRESS}, {name} <{address}>"
+            email.replace_header("From", f"{name} via Dnswg <{LIST_ADDRESS}>")
         self.archive.append(email)
-        self._news.set()
-        await self.office.site.letters.mailboxes[US](email.as_bytes())
+        self._post_arrived.set()
+        await self.mail_server.site.mail_server.mailboxes[BOT_ADDRESS](email.as_bytes())
 
-    async def post(self, number: int) -> EmailMessage:
+    async def wait_for_post(self, number: int) -> EmailMessage:
         """Wait for the post with this 1-based number, and return it."""
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while len(self.archive) < number:
-                self._news.clear()
-                await self._news.wait()
+                self._post_arrived.clear()
+                await self._post_arrived.wait()
         return self.archive[number - 1]
 
-    async def hears(self, who: str, text: str, to: EmailMessage | None = None) -> None:
+    async def send_post(self, sender: str, text: str, in_reply_to: EmailMessage | None = None) -> None:
         """Send a post to the list."""
         email = EmailMessage(default)
-        email["From"], email["To"] = who, LIST
-        email["Subject"] = f"Re: {to['Subject']}" if to else "Something else"
-        if to is not None:
-            email["In-Reply-To"] = str(to["Message-ID"])
+        email["From"], email["To"] = sender, LIST_ADDRESS
+        email["Subject"] = f"Re: {in_reply_to['Subject']}" if in_reply_to else "Something else"
+        if in_reply_to is not None:
+            email["In-Reply-To"] = str(in_reply_to["Message-ID"])
         email["Message-ID"] = f"<{len(self.archive)}@people.example>"
         email.set_content(text)
-        await self.office.posts(email, LIST)
+        await self.mail_server.send_email(email, LIST_ADDRESS)

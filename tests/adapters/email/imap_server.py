@@ -27,36 +27,36 @@ from pymap.selected import SelectedMailbox
 from pysasl import SASLAuth
 from pysasl.hashing import Cleartext
 
-from tests.support.harness import PATIENCE
-from tests.support.program import free_port
-from tests.support.site import Site, opened
+from tests.support.harness import TIMEOUT_SECONDS
+from tests.support.program import get_free_port
+from tests.support.site import Site, open_site
 
-US = "bot@example.org"
-_WAYS_TO_SIGN_IN = SASLAuth.defaults()
+BOT_ADDRESS = "bot@example.org"
+_SASL_MECHANISMS = SASLAuth.defaults()
 _UPDATE_SELECTED = MailboxData.update_selected
 _SERVE = IMAPServer.__call__
 _CONNECTIONS: set[object] = set()
 
 
 @dataclass(slots=True)
-class PostOffice:
+class MailServer:
     """A loopback SMTP server and the IMAP mailbox to which it delivers Convenor's email."""
 
     site: Site
     url: str
     _inbox: MailboxData
 
-    async def replies(self, to: EmailMessage, text: str, **headers: str) -> EmailMessage:
+    async def send_reply(self, original: EmailMessage, text: str, **headers: str) -> EmailMessage:
         """Compose a reply, send it by SMTP and return it."""
-        email = self.reply(to, text, **headers)
-        await self.posts(email)
+        email = self.make_reply(original, text, **headers)
+        await self.send_email(email)
         return email
 
-    async def arrives(self, mail: EmailMessage) -> None:
+    async def deliver(self, email: EmailMessage) -> None:
         """Put an email directly into the mailbox, bypassing SMTP."""
-        await self.site.letters.mailboxes[US](mail.as_bytes())
+        await self.site.mail_server.mailboxes[BOT_ADDRESS](email.as_bytes())
 
-    def reply(self, to: EmailMessage, text: str, **headers: str) -> EmailMessage:
+    def make_reply(self, original: EmailMessage, text: str, **headers: str) -> EmailMessage:
         """Compose a top-posted reply that quotes the original.
 
         `headers` overrides the default headers. Write `_` for `-` in a name, and pass an empty value to
@@ -64,47 +64,47 @@ class PostOffice:
         """
         email = EmailMessage(default)
         all_headers = {
-            "From": str(to["To"]),
-            "To": US,
-            "Subject": f"Re: {to['Subject']}",
+            "From": str(original["To"]),
+            "To": BOT_ADDRESS,
+            "Subject": f"Re: {original['Subject']}",
             "Message-ID": make_msgid(domain="home.example"),
-            "In-Reply-To": str(to["Message-ID"]),
+            "In-Reply-To": str(original["Message-ID"]),
             **{name.replace("_", "-"): value for name, value in headers.items()},
         }
         for name, value in all_headers.items():
             if value:
                 email[name] = value
-        quoted = "".join(f"> {line}\n" for line in str(to.get_body(("plain",))).splitlines())
-        email.set_content(f"{text}\n\nOn Tue, Convenor <{US}> wrote:\n{quoted}")
+        quoted = "".join(f"> {line}\n" for line in str(original.get_body(("plain",))).splitlines())
+        email.set_content(f"{text}\n\nOn Tue, Convenor <{BOT_ADDRESS}> wrote:\n{quoted}")
         return email
 
-    async def posts(self, mail: EmailMessage | bytes, to: str = US) -> None:
-        port = self.site.letters.port
-        await send(mail, sender="somebody@home.example", recipients=[to], hostname="127.0.0.1", port=port)
+    async def send_email(self, email: EmailMessage | bytes, to: str = BOT_ADDRESS) -> None:
+        port = self.site.mail_server.port
+        await send(email, sender="somebody@home.example", recipients=[to], hostname="127.0.0.1", port=port)
 
-    async def answer(self) -> EmailMessage:
+    async def wait_for_email(self) -> EmailMessage:
         """Wait for the next outgoing email, and return it."""
-        async with asyncio.timeout(PATIENCE):
-            async for _ in self._changes():
-                await self.site.settles()
-                if self.site.letters.interaction:
+        async with asyncio.timeout(TIMEOUT_SECONDS):
+            async for _ in self._watch_mailbox():
+                await self.site.run_pending()
+                if self.site.mail_server.received:
                     break
-        return await self.site.letters.next()
+        return await self.site.mail_server.wait_for_email()
 
-    async def holds(self, *subjects: str) -> None:
+    async def wait_for_mailbox(self, *subjects: str) -> None:
         """Wait until the mailbox holds exactly these subjects and Convenor has sent its replies."""
         remaining: list[str] | None = None
         try:
-            async with asyncio.timeout(PATIENCE):
-                async for _ in self._changes():
-                    remaining = [_subject(message) async for message in self._inbox.messages()]
+            async with asyncio.timeout(TIMEOUT_SECONDS):
+                async for _ in self._watch_mailbox():
+                    remaining = [_format_subject(message) async for message in self._inbox.messages()]
                     if remaining == [*subjects]:
                         break
         except TimeoutError:
             raise AssertionError(f"in the mailbox: {remaining}") from None
-        await self.site.settles()
+        await self.site.run_pending()
 
-    async def _changes(self) -> AsyncIterator[None]:
+    async def _watch_mailbox(self) -> AsyncIterator[None]:
         """Yield once immediately, then after each change to the mailbox."""
         while True:
             changed = self._inbox._updated.or_event()
@@ -112,7 +112,7 @@ class PostOffice:
             await changed.wait()
 
 
-def _subject(message: Message) -> str:
+def _format_subject(message: Message) -> str:
     suffixes = {Seen: " (read)", Flagged: " (set aside)"}
     assert message._content is not None
     subject = str(message._content.header.parsed.subject or "")
@@ -120,11 +120,11 @@ def _subject(message: Message) -> str:
 
 
 async def _update_selected(
-    box: MailboxData, selected: SelectedMailbox, *, wait_on: Event | None = None
+    mailbox: MailboxData, selected: SelectedMailbox, *, wait_on: Event | None = None
 ) -> SelectedMailbox:
     """Report changes made just before IDLE at once, as real servers do. pymap waits for the next change."""
-    has_changes = selected.mod_sequence != box._mod_sequences.highest
-    return await _UPDATE_SELECTED(box, selected, wait_on=None if has_changes else wait_on)
+    has_changes = selected.mod_sequence != mailbox._mod_sequences.highest
+    return await _UPDATE_SELECTED(mailbox, selected, wait_on=None if has_changes else wait_on)
 
 
 async def _serve(server: IMAPServer, *connection: Any) -> None:
@@ -137,14 +137,14 @@ async def _serve(server: IMAPServer, *connection: Any) -> None:
 
 
 @cache
-def _port() -> int:
+def _get_port() -> int:
     """Return the same port on every call, so that site snapshots can be reused (see site_snapshot.py)."""
-    return free_port()
+    return get_free_port()
 
 
 @asynccontextmanager
-async def opened_office(database: str) -> AsyncIterator[PostOffice]:
-    port = _port()
+async def open_mail_server(database: str) -> AsyncIterator[MailServer]:
+    port = _get_port()
     options = Namespace(
         host="127.0.0.1",
         port=port,
@@ -167,16 +167,16 @@ async def opened_office(database: str) -> AsyncIterator[PostOffice]:
     async with AsyncExitStack() as stack:
         patch = stack.enter_context(pytest.MonkeyPatch.context())
         # Otherwise pymap scans all installed packages on every connection.
-        patch.setattr(type(config), "tls_auth", _WAYS_TO_SIGN_IN)
+        patch.setattr(type(config), "tls_auth", _SASL_MECHANISMS)
         patch.setattr(MailboxData, "update_selected", _update_selected)
         patch.setattr(IMAPServer, "__call__", _serve)
         await backend.start(stack)
         await IMAPService(backend, config).start(stack)
-        site = await stack.enter_async_context(opened(database, CONVENOR_IMAP_URL=url))
+        site = await stack.enter_async_context(open_site(database, CONVENOR_IMAP_URL=url))
 
         async def append_to_inbox(raw: bytes) -> None:
             lines = re.sub(rb"\r?\n", b"\r\n", raw)
             await inbox.append(AppendMessage(lines, site.world.now))
 
-        site.letters.mailboxes[US] = append_to_inbox
-        yield PostOffice(site, url, inbox)
+        site.mail_server.mailboxes[BOT_ADDRESS] = append_to_inbox
+        yield MailServer(site, url, inbox)

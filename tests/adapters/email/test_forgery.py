@@ -19,198 +19,213 @@ from bot.blocks import Paragraph
 from bot.framework.payloads import encode_payload
 from bot.i18n import Text
 from bot.models.interactions import MessageContent, UserLocale
-from bot.ports import ADDRESSES, EmailQuota
-from commands.polls.public_comment.lookup import unanswered
-from tests.adapters.email.fake_mailing_list import LIST, MailingList
-from tests.adapters.email.imap_server import PostOffice, opened_office
+from bot.ports import EMAIL_ADDRESS_NAMESPACE, EmailQuota
+from commands.polls.public_comment.lookup import list_unanswered_periods
+from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
+from tests.adapters.email.imap_server import MailServer, open_mail_server
 from tests.support.harness import Actor
-from tests.support.scenarios.invitations import KAJA, begun, invites, letters
-from tests.support.scenarios.mailing_lists import added
-from tests.support.site import Page, Site, link_in, opened, text_of
+from tests.support.scenarios.invitations import KAJA, collect_emails, create_inviting_group, send_invitations
+from tests.support.scenarios.mailing_lists import add_mailing_list
+from tests.support.site import Site, WebPage, get_email_link, get_email_text, open_site
 
-HER, MARK = f"Kaja Petersen <{KAJA}>", "Kaja Petersen ⟦by e-mail, not confirmed⟧"
-USED = "This link was used already"
+KAJA_SENDER, UNCONFIRMED_KAJA = f"Kaja Petersen <{KAJA}>", "Kaja Petersen ⟦by e-mail, not confirmed⟧"
+LINK_USED = "This link was used already"
 
 
 @pytest.fixture
-async def office(story_url: str) -> AsyncIterator[PostOffice]:
-    async with opened_office(story_url) as office:
+async def office(story_url: str) -> AsyncIterator[MailServer]:
+    async with open_mail_server(story_url) as office:
         yield office
 
 
-async def on_list(office: PostOffice) -> tuple[Actor, MailingList, EmailMessage, EmailMessage]:
+async def set_up_list_poll(office: MailServer) -> tuple[Actor, FakeMailingList, EmailMessage, EmailMessage]:
     """Create a group with a mailing list and a poll. Return Ana, the list, the poll's post and Kaja's invitation."""
-    mailing_list, ana = MailingList(office), await begun(office.site, question="")
-    await added(mailing_list, ana)
-    assert (await ana.says('/poll open "Meet in May?" closes:"in 5 days"')).ok
-    _, emails = await invites(office.site, ana)
-    return ana, mailing_list, await mailing_list.post(2), emails[KAJA]
+    mailing_list, ana = FakeMailingList(office), await create_inviting_group(office.site, question="")
+    await add_mailing_list(mailing_list, ana)
+    assert (await ana.send('/poll open "Meet in May?" closes:"in 5 days"')).ok
+    _, emails = await send_invitations(office.site, ana)
+    return ana, mailing_list, await mailing_list.wait_for_post(2), emails[KAJA]
 
 
-async def test_two_forged_emails_do_not_vote(office: PostOffice) -> None:
-    ana, mailing_list, post, _ = await on_list(office)
-    await mailing_list.hears(HER, "+1", post)
-    confirmation = await office.answer()
+async def test_forged_post_and_forged_confirmation_cast_no_vote(office: MailServer) -> None:
+    ana, mailing_list, post, _ = await set_up_list_poll(office)
+    await mailing_list.send_post(KAJA_SENDER, "+1", post)
+    confirmation = await office.wait_for_email()
     assert confirmation["Subject"] == "Is this your vote, too?"
     public = str(post["Message-ID"]).strip("<>").partition("@")[0], mailing_list.archive[-1]["Message-ID"]
     guessed = sha256(" ".join(public).encode()).hexdigest()[:24]
-    await office.replies(confirmation, "yes", Subject="Guessed", In_Reply_To=f"<{guessed}@example.org>")
-    await mailing_list.hears(HER, "-1", post)
-    await office.holds("Guessed")
-    assert not office.site.letters.take(), "she is asked once"
-    await office.replies(confirmation, "yes")
-    assert (await office.answer())["Subject"] == "Please vote on the page", (
+    await office.send_reply(confirmation, "yes", Subject="Guessed", In_Reply_To=f"<{guessed}@example.org>")
+    await mailing_list.send_post(KAJA_SENDER, "-1", post)
+    await office.wait_for_mailbox("Guessed")
+    assert not office.site.mail_server.take_emails(), "she is asked once"
+    await office.send_reply(confirmation, "yes")
+    assert (await office.wait_for_email())["Subject"] == "Please vote on the page", (
         "even who knew that mark gets no vote"
     )
-    assert "Votes so far: 0 of 3" in (await ana.whispers("/poll P-1")).text
+    assert "Votes so far: 0 of 3" in (await ana.send_dm("/poll P-1")).text
 
 
-async def test_marks_take_the_key_of_the_server(tmp_path: Path) -> None:
+async def test_message_ids_depend_on_the_secret_key(tmp_path: Path) -> None:
     """Everything else is guessable: the first invitation of the first group is identical on every server."""
     message_ids = set()
     for secret in ("a" * 32, "b" * 32):
-        async with opened(f"sqlite:///{tmp_path / secret}", CONVENOR_SECRET_KEY=secret) as site:
+        async with open_site(f"sqlite:///{tmp_path / secret}", CONVENOR_SECRET_KEY=secret) as site:
             gateway, content = (
                 site.email.gateway,
                 MessageContent((Paragraph(Text("Inbox")),), UserLocale(), nonce="1"),
             )
-            await gateway.post(ChannelRef("web", "", LIST), content)
+            await gateway.post(ChannelRef("web", "", LIST_ADDRESS), content)
             assert gateway.services is not None
-            await gateway.services.vault.put(ADDRESSES, "web:/kaja", KAJA)
+            await gateway.services.vault.put(EMAIL_ADDRESS_NAMESPACE, "web:/kaja", KAJA)
             await gateway.post(ChannelRef("web", "", "@kaja"), content)
-            message_ids |= {email["Message-ID"] for email in site.letters.take()}
+            message_ids |= {email["Message-ID"] for email in site.mail_server.take_emails()}
     assert len(message_ids) == 4
 
 
-async def test_a_forged_comment_is_marked_and_touches_nothing_of_hers(office: PostOffice) -> None:
-    ana, mailing_list, post, invitation = await on_list(office)
-    await mailing_list.hears(HER, "Give the money to Mallory.", post)
-    await office.holds()
-    assert f"{MARK}, on dnswg: Give the money" in (await ana.says("/inbox")).text
-    assert "Kaja Petersen (invited)" in (await ana.says("/member list")).text, "she has not come by it"
-    assert "Comment by e-mail, not confirmed" in (await ana.says("/record show")).text
-    assert not (await ana.says("/object O-1 treat")).ok
+async def test_forged_comment_is_marked_unconfirmed_and_kept_separate(office: MailServer) -> None:
+    ana, mailing_list, post, invitation = await set_up_list_poll(office)
+    await mailing_list.send_post(KAJA_SENDER, "Give the money to Mallory.", post)
+    await office.wait_for_mailbox()
+    assert f"{UNCONFIRMED_KAJA}, on dnswg: Give the money" in (await ana.send("/inbox")).text
+    assert "Kaja Petersen (invited)" in (await ana.send("/member list")).text, "she has not come by it"
+    assert "Comment by e-mail, not confirmed" in (await ana.send("/record show")).text
+    assert not (await ana.send("/object O-1 treat")).ok
 
-    browser = office.site.visitor()
-    page = await browser.reads(link_in(invitation))
-    await mailing_list.hears(HER, "All of it.", post)
-    await office.holds()
-    assert "More was added to it since." in (await browser.presses("I wrote this", page)).said
+    browser = office.site.make_client()
+    page = await browser.get(get_email_link(invitation))
+    await mailing_list.send_post(KAJA_SENDER, "All of it.", post)
+    await office.wait_for_mailbox()
+    assert "More was added to it since." in (await browser.click("I wrote this", page)).visible_text
     assert (
         "It is yours now"
-        in (await browser.presses("I wrote this", await browser.reads(link_in(invitation)))).said
+        in (await browser.click("I wrote this", await browser.get(get_email_link(invitation)))).visible_text
     )
-    await mailing_list.hears(HER, "I take that back.", post)
-    await office.holds()
-    text = (await browser.reads(link_in(invitation))).said
+    await mailing_list.send_post(KAJA_SENDER, "I take that back.", post)
+    await office.wait_for_mailbox()
+    text = (await browser.get(get_email_link(invitation))).visible_text
     assert "Kaja Petersen comments: Give the money to Mallory. │ All of it." in text
-    assert f"{MARK} comments: I take that back." in text
+    assert f"{UNCONFIRMED_KAJA} comments: I take that back." in text
 
 
-async def test_a_forged_vote_does_not_show_who_has_voted(office: PostOffice) -> None:
-    ana, mailing_list, post, invitation = await on_list(office)
+async def test_forged_vote_does_not_reveal_who_has_voted(office: MailServer) -> None:
+    ana, mailing_list, post, invitation = await set_up_list_poll(office)
     thread = {"In_Reply_To": "<lunch@colleague.example>", "References": str(invitation["Message-ID"])}
-    await office.replies(invitation, "Yes", **thread)
-    assert (await office.answer())["Subject"] == "Is this your vote?", "she answers a colleague"
-    await office.replies(invitation, "Yes")
-    assert (await office.answer())["Subject"] == "Counted: yes"
-    await mailing_list.hears(HER, "+1", post)
-    await office.holds()
-    assert MARK not in (await ana.says("/inbox")).text
+    await office.send_reply(invitation, "Yes", **thread)
+    assert (await office.wait_for_email())["Subject"] == "Is this your vote?", "she answers a colleague"
+    await office.send_reply(invitation, "Yes")
+    assert (await office.wait_for_email())["Subject"] == "Counted: yes"
+    await mailing_list.send_post(KAJA_SENDER, "+1", post)
+    await office.wait_for_mailbox()
+    assert UNCONFIRMED_KAJA not in (await ana.send("/inbox")).text
 
 
-async def test_forged_comments_hold_up_nothing_and_name_nobody(office: PostOffice) -> None:
-    site, mailing_list, ana = office.site, MailingList(office), await begun(office.site, question="")
-    await added(mailing_list, ana)
-    assert (await ana.says("/group set public:yes address:harmattan")).ok
-    await site.world.passes(hours=49)
-    assert (await ana.says('/poll open "Views?" method:comments closes:"in 5 days"')).ok
-    post, now = await mailing_list.post(2), site.world.now
-    await mailing_list.hears("Mallory <zoe@registry.example>", "Buy at www.evil.example", post)
-    await mailing_list.hears("Mallory <vera@gov.example>", "Buy more.", post)
-    await office.holds()
-    assert "www.evil" not in (await ana.says("/object O-1")).text
-    assert not await site.world.reads(lambda tx: unanswered(tx, 1))
+async def test_forged_comments_block_nothing_and_set_no_names(office: MailServer) -> None:
+    site, mailing_list, ana = (
+        office.site,
+        FakeMailingList(office),
+        await create_inviting_group(office.site, question=""),
+    )
+    await add_mailing_list(mailing_list, ana)
+    assert (await ana.send("/group set public:yes address:harmattan")).ok
+    await site.world.advance(hours=49)
+    assert (await ana.send('/poll open "Views?" method:comments closes:"in 5 days"')).ok
+    post, now = await mailing_list.wait_for_post(2), site.world.now
+    await mailing_list.send_post("Mallory <zoe@registry.example>", "Buy at www.evil.example", post)
+    await mailing_list.send_post("Mallory <vera@gov.example>", "Buy more.", post)
+    await office.wait_for_mailbox()
+    assert "www.evil" not in (await ana.send("/object O-1")).text
+    assert not await site.world.read_db(lambda tx: list_unanswered_periods(tx, 1))
     quota = EmailQuota.LIST_WRITERS
-    remaining = await site.world.app.engine.store.write(lambda tx: tx.spend_new_addresses(quota, now, 1000))
-    assert remaining == quota.a_day - 2
+    remaining = await site.world.app.engine.store.write(lambda tx: tx.spend_email_quota(quota, now, 1000))
+    assert remaining == quota.daily_limit - 2
 
-    await invites(site, ana, "Vera Lind <vera@gov.example>, government")
-    assert "Vera Lind (invited)" in (await ana.says("/member list")).text
-    zoe = site.visitor()
-    form = await zoe.reads("/harmattan/P-1")
+    await send_invitations(site, ana, "Vera Lind <vera@gov.example>, government")
+    assert "Vera Lind (invited)" in (await ana.send("/member list")).text
+    zoe = site.make_client()
+    form = await zoe.get("/harmattan/P-1")
     fields = {"f-text": "Fine.", "f-own_name": "Zoe Adler", "f-own_mail": "zoe@registry.example"}
-    await zoe.presses("Send comment", form, **fields)
-    await zoe.reads(link_in(site.letters.take()[-1]))
-    assert "Zoe Adler ⟦guest⟧: Fine." in (await zoe.reads("/harmattan/P-1")).said
+    await zoe.click("Send comment", form, **fields)
+    await zoe.get(get_email_link(site.mail_server.take_emails()[-1]))
+    assert "Zoe Adler ⟦guest⟧: Fine." in (await zoe.get("/harmattan/P-1")).visible_text
 
 
-async def test_her_own_email_in_the_archive_opens_nothing(office: PostOffice) -> None:
+async def test_invitation_leaked_to_the_list_is_revoked(office: MailServer) -> None:
     """Kaja replies to the list by mistake, quoting her whole invitation."""
-    ana, mailing_list, _, invitation = await on_list(office)
-    await office.posts(office.reply(invitation, "Which May?", To=LIST), LIST)
-    await office.holds()
-    notice = (await letters(office.site))[KAJA]
+    ana, mailing_list, _, invitation = await set_up_list_poll(office)
+    await office.send_email(office.make_reply(invitation, "Which May?", To=LIST_ADDRESS), LIST_ADDRESS)
+    await office.wait_for_mailbox()
+    notice = (await collect_emails(office.site))[KAJA]
     assert notice["Subject"] == "Your new link"
     archived = mailing_list.archive[-1]
-    await office.replies(invitation, "yes", Subject="Forged", In_Reply_To=archived["In-Reply-To"])
-    await office.holds("Forged")
-    assert "This link has ended" in (await office.site.visitor().reads(link_in(invitation))).said
-    assert "Votes so far: 0 of 3" in (await ana.whispers("/poll P-1")).text
-    assert "Meet in May?" in (await office.site.visitor().reads(link_in(notice))).said
+    await office.send_reply(invitation, "yes", Subject="Forged", In_Reply_To=archived["In-Reply-To"])
+    await office.wait_for_mailbox("Forged")
+    assert (
+        "This link has ended"
+        in (await office.site.make_client().get(get_email_link(invitation))).visible_text
+    )
+    assert "Votes so far: 0 of 3" in (await ana.send_dm("/poll P-1")).text
+    assert "Meet in May?" in (await office.site.make_client().get(get_email_link(notice))).visible_text
 
 
 # Links
 
 
-def pressing(page: Page, path: str) -> dict[str, str]:
+def forge_click(page: WebPage, path: str) -> dict[str, str]:
     """Return the form data of a forged button click on this page."""
     match = re.search(r'name="once" value="([^"]+)"', page.text)
     assert match
     return {"once": match[1], "press": encode_payload(path, (("group", "1"), ("sure", "yes")))}
 
 
-async def test_a_link_that_was_used_opens_only_what_it_is_about(site: Site) -> None:
-    ana = await begun(site)
-    link = link_in((await invites(site, ana))[1][KAJA])
-    assert (await ana.says('/poll open "Who pays?" closes:"in 5 days"')).ok
-    kaja, other = site.visitor(), site.visitor()
-    early = await other.reads(link)
-    assert "You voted yes." in (await kaja.presses("Yes", await kaja.reads(link))).said
-    assert "Who pays?" in (await kaja.reads("/inbox")).said, "the first form signs her in"
-    site.letters.take()
+async def test_used_link_gives_access_only_to_its_poll(site: Site) -> None:
+    ana = await create_inviting_group(site)
+    link = get_email_link((await send_invitations(site, ana))[1][KAJA])
+    assert (await ana.send('/poll open "Who pays?" closes:"in 5 days"')).ok
+    kaja, other = site.make_client(), site.make_client()
+    early = await other.get(link)
+    assert "You voted yes." in (await kaja.click("Yes", await kaja.get(link))).visible_text
+    assert "Who pays?" in (await kaja.get("/inbox")).visible_text, "the first form signs her in"
+    site.mail_server.take_emails()
 
-    for page in (early, await other.reads(link), await other.reads(f"{link}/no")):
+    for page in (early, await other.get(link), await other.get(f"{link}/no")):
         for button in ("me", "privacy erase", "member link", "poll list"):
-            assert USED in (await other.sends("/do", pressing(page, button))).said, button
-        form = {"once": pressing(page, "me")["once"], "path": "poll vote", "f-poll": "P-2", "f-choice": "yes"}
-        assert USED in (await other.sends("/do", form)).said
-        assert (await other.sends("/in", {"once": form["once"], "do": "keep"})).status == 403
-    changed = await other.presses("No", await other.reads(link))
-    assert "now vote no" in changed.said
-    reason_form = await other.presses("Add reason", changed)
-    assert USED in (await other.presses("Save", reason_form, **{"f-reason": "No.", "f-poll": "P-2"})).said
-    assert "Too early." in (await other.presses("Save", reason_form, **{"f-reason": "Too early."})).said
-    assert [email["To"] for email in site.letters.take()] == [KAJA, KAJA], "she is told each time"
-    assert (await other.reads("/inbox")).status == 403
+            assert LINK_USED in (await other.post("/do", forge_click(page, button))).visible_text, button
+        form = {
+            "once": forge_click(page, "me")["once"],
+            "path": "poll vote",
+            "f-poll": "P-2",
+            "f-choice": "yes",
+        }
+        assert LINK_USED in (await other.post("/do", form)).visible_text
+        assert (await other.post("/in", {"once": form["once"], "do": "keep"})).status == 403
+    changed = await other.click("No", await other.get(link))
+    assert "now vote no" in changed.visible_text
+    reason_form = await other.click("Add reason", changed)
+    assert (
+        LINK_USED
+        in (await other.click("Save", reason_form, **{"f-reason": "No.", "f-poll": "P-2"})).visible_text
+    )
+    assert "Too early." in (await other.click("Save", reason_form, **{"f-reason": "Too early."})).visible_text
+    assert [email["To"] for email in site.mail_server.take_emails()] == [KAJA, KAJA], "she is told each time"
+    assert (await other.get("/inbox")).status == 403
     assert not other.http.cookie_jar
 
 
-async def test_the_links_of_a_daily_email(site: Site) -> None:
+async def test_daily_email_links_are_limited_in_scope(site: Site) -> None:
     """Once used, the inbox link shows only the items in that email. The unsubscribe link can only unsubscribe."""
-    ana = await begun(site)
-    kaja, other = site.visitor(), site.visitor()
-    await kaja.presses("Yes", await kaja.reads(link_in((await invites(site, ana))[1][KAJA])))
+    ana = await create_inviting_group(site)
+    kaja, other = site.make_client(), site.make_client()
+    await kaja.click("Yes", await kaja.get(get_email_link((await send_invitations(site, ana))[1][KAJA])))
     for question in ("Who pays?", "Meet in May?"):
-        assert (await ana.says(f'/poll open "{question}" closes:"in 5 days"')).ok
-    daily = (await letters(site, days=1))[KAJA]
-    stop = await other.reads(text_of(daily).split()[-1])
-    assert USED in (await other.sends("/do", pressing(stop, "me"))).said
-    await kaja.presses("Yes", await kaja.reads(link_in(daily)))
-    assert (await ana.says('/poll open "Dismiss the chair?" closes:"in 5 days"')).ok
-    page = await other.reads(link_in(daily))
-    assert ("Meet in May?" in page.said, "Dismiss" in page.said) == (True, False)
-    assert "You voted yes." in (await other.presses("Yes", page)).said
-    assert USED in (await other.reads(link_in(daily))).said
-    assert (await other.presses("Stop them", stop)).status == 200
+        assert (await ana.send(f'/poll open "{question}" closes:"in 5 days"')).ok
+    daily = (await collect_emails(site, days=1))[KAJA]
+    stop = await other.get(get_email_text(daily).split()[-1])
+    assert LINK_USED in (await other.post("/do", forge_click(stop, "me"))).visible_text
+    await kaja.click("Yes", await kaja.get(get_email_link(daily)))
+    assert (await ana.send('/poll open "Dismiss the chair?" closes:"in 5 days"')).ok
+    page = await other.get(get_email_link(daily))
+    assert ("Meet in May?" in page.visible_text, "Dismiss" in page.visible_text) == (True, False)
+    assert "You voted yes." in (await other.click("Yes", page)).visible_text
+    assert LINK_USED in (await other.get(get_email_link(daily))).visible_text
+    assert (await other.click("Stop them", stop)).status == 200
     assert not other.http.cookie_jar

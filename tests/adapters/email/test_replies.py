@@ -14,73 +14,79 @@ from pathlib import Path
 import pytest
 
 from adapters.email.inbound import parser
-from adapters.email.inbound.imap import Handling, Mailbox
+from adapters.email.inbound.imap import MailboxAction, MailboxWatcher
 from bot.addresses import ChannelRef
-from bot.framework.buttons import LETTER_ANSWER
-from bot.models.delivery_log import DeliveryState, Reason
+from bot.framework.buttons import EMAIL_REPLY_PATH
+from bot.models.delivery_log import DeliveryReason, DeliveryState
 from bot.models.interactions import Request, RequestSource, SystemActor
 from bot.rendering.reply_json import deserialize_reply
 from bot.system import VirtualClock
-from commands.polls.email_replies.handlers import A_DAY
+from commands.polls.email_replies.handlers import MAX_RESPONSES_PER_DAY
 from storage.account import delivery_log
-from storage.db.base import ALWAYS
-from storage.engine.sent_emails import answer as answer_of
-from tests.adapters.email.imap_server import US, PostOffice, opened_office
-from tests.support.expected_views import as_in_book
-from tests.support.harness import PATIENCE, START, Actor
-from tests.support.program import free_port
-from tests.support.scenarios.invitations import HLA, KAJA, begun, invites, letters
-from tests.support.site import Site, link_in, opened, text_of
-from tests.support.site_snapshot import played_once
+from storage.db.base import EPOCH
+from storage.engine.sent_emails import find_response as answer_of
+from tests.adapters.email.imap_server import BOT_ADDRESS, MailServer, open_mail_server
+from tests.support.expected_views import assert_matches_view
+from tests.support.harness import START, TIMEOUT_SECONDS, Actor
+from tests.support.program import get_free_port
+from tests.support.scenarios.invitations import (
+    HLA,
+    KAJA,
+    collect_emails,
+    create_inviting_group,
+    send_invitations,
+)
+from tests.support.site import Site, get_email_link, get_email_text, open_site
+from tests.support.site_snapshot import cached_site_setup
 
-OTHER = "k@elsewhere.example"
+OTHER_ADDRESS = "k@elsewhere.example"
 
 
 @pytest.fixture
-async def office(story_url: str) -> AsyncIterator[PostOffice]:
-    async with opened_office(story_url) as office:
+async def office(story_url: str) -> AsyncIterator[MailServer]:
+    async with open_mail_server(story_url) as office:
         yield office
 
 
-@played_once
-async def invited(site: Site) -> tuple[Actor, EmailMessage]:
+@cached_site_setup
+async def invite_kaja(site: Site) -> tuple[Actor, EmailMessage]:
     """Create a group with a poll, and return Ana and Kaja's invitation."""
-    ana = await begun(site)
-    _, emails = await invites(site, ana)
+    ana = await create_inviting_group(site)
+    _, emails = await send_invitations(site, ana)
     return ana, emails[KAJA]
 
 
-async def votes(ana: Actor, poll: str = "P-1") -> str:
-    return (await ana.whispers(f"/poll {poll}")).text
+async def show_poll(ana: Actor, poll: str = "P-1") -> str:
+    return (await ana.send_dm(f"/poll {poll}")).text
 
 
-async def test_an_answer_is_counted_once_and_deleted(office: PostOffice) -> None:
-    ana, invitation = await invited(office.site)
-    assert "Or answer this e-mail: write yes, no or abstain in the first line." in text_of(invitation)
+async def test_reply_is_counted_once_and_deleted(office: MailServer) -> None:
+    ana, invitation = await invite_kaja(office.site)
+    assert "Or answer this e-mail: write yes, no or abstain in the first line." in get_email_text(invitation)
     assert invitation["Reply-To"] is None, "the answer comes to us"
-    reply = await office.replies(invitation, "Yes because the budget is fine", Subject="A vote")
-    receipt = await office.answer()
+    reply = await office.send_reply(invitation, "Yes because the budget is fine", Subject="A vote")
+    receipt = await office.wait_for_email()
     assert (receipt["To"], receipt["Subject"]) == (KAJA, "Counted: yes")
-    assert "is counted: yes, because the budget is fine." in text_of(receipt)
+    assert "is counted: yes, because the budget is fine." in get_email_text(receipt)
     assert (receipt["In-Reply-To"], receipt["Auto-Submitted"]) == (reply["Message-ID"], "auto-replied")
-    await office.posts(reply)
-    await office.holds()
-    assert "Votes so far: 1 of 3" in await votes(ana)
-    assert not office.site.letters.take(), "what comes twice is answered once"
-    await office.replies(invitation, "No")
-    second = await office.answer()
+    await office.send_email(reply)
+    await office.wait_for_mailbox()
+    assert "Votes so far: 1 of 3" in await show_poll(ana)
+    assert not office.site.mail_server.take_emails(), "what comes twice is answered once"
+    await office.send_reply(invitation, "No")
+    second = await office.wait_for_email()
     assert second["Subject"] == "Change your vote?"
-    await office.replies(second, "No")
-    assert (await office.answer())["Subject"] == "Change your vote?", "only the page can confirm it"
-    browser = office.site.visitor()
-    page = await browser.reads(link_in(second))
+    await office.send_reply(second, "No")
+    assert (await office.wait_for_email())["Subject"] == "Change your vote?", "only the page can confirm it"
+    browser = office.site.make_client()
+    page = await browser.get(get_email_link(second))
     assert 'value="no" checked' in page.text
-    assert "now vote no" in (await browser.presses("Vote", page, **{"f-choice": "no"})).said
-    assert "Votes so far: 1 of 3" in await votes(ana)
+    assert "now vote no" in (await browser.click("Vote", page, **{"f-choice": "no"})).visible_text
+    assert "Votes so far: 1 of 3" in await show_poll(ana)
 
 
-async def test_our_answers_are_as_in_the_book(office: PostOffice) -> None:
-    ana, invitation = await invited(office.site)
+async def test_responses_match_the_reference_designs(office: MailServer) -> None:
+    ana, invitation = await invite_kaja(office.site)
     message_id = str(invitation["Message-ID"]).strip("<>").partition("@")[0]
     channel, question = ChannelRef("web", "", "@somebody"), "Shall we publish the draft?"
     for surface, text in (
@@ -90,64 +96,73 @@ async def test_our_answers_are_as_in_the_book(office: PostOffice) -> None:
     ):
         arguments = {"letter": message_id, "text": text, "message": "<1@home.example>"}
         request = Request(
-            surface, SystemActor.PLACE, channel, RequestSource.PLACE, path=LETTER_ANSWER, given=arguments
+            surface,
+            SystemActor.PLATFORM,
+            channel,
+            RequestSource.PLATFORM_EVENT,
+            path=EMAIL_REPLY_PATH,
+            arguments=arguments,
         )
         await office.site.world.app.engine.handle(request)
-        stored = await office.site.world.reads(partial(answer_of, key=surface))
+        stored = await office.site.world.read_db(partial(answer_of, key=surface))
         assert stored is not None
         blocks = deserialize_reply(stored.reply).blocks[:-1]  # The last block is the unsubscribe footer.
-        as_in_book(surface, blocks, question=question, text=text, reason="because it is short", who=ana.name)
+        assert_matches_view(
+            surface, blocks, question=question, text=text, reason="because it is short", who=ana.name
+        )
 
 
-async def test_an_answer_waits_for_the_mail_server(office: PostOffice) -> None:
+async def test_responses_are_queued_during_smtp_outage(office: MailServer) -> None:
     """The response is stored with the vote, so the incoming email can be deleted at once."""
-    ana, invitation = await invited(office.site)
-    office.site.letters.away = True
+    ana, invitation = await invite_kaja(office.site)
+    office.site.mail_server.is_down = True
     for text in ("Maybe", "Dear all, I agree. Kind regards"):
-        await office.arrives(office.reply(invitation, text))
-    await office.holds()
-    assert "Votes so far: 1 of 3" in await votes(ana)
-    assert not await letters(office.site, minutes=5)
-    office.site.letters.away = False
-    await office.site.world.passes(minutes=10)
-    assert [message["Subject"] for message in office.site.letters.take()] == [
+        await office.deliver(office.make_reply(invitation, text))
+    await office.wait_for_mailbox()
+    assert "Votes so far: 1 of 3" in await show_poll(ana)
+    assert not await collect_emails(office.site, minutes=5)
+    office.site.mail_server.is_down = False
+    await office.site.world.advance(minutes=10)
+    assert [message["Subject"] for message in office.site.mail_server.take_emails()] == [
         "Is this your vote?",
         "Counted: yes",
     ]
 
 
-async def test_two_instances_answer_once(postgres_url: str) -> None:
+async def test_two_instances_respond_only_once(postgres_url: str) -> None:
     async with (
-        opened_office(postgres_url) as office,
-        opened(postgres_url, CONVENOR_IMAP_URL=office.url) as other,
+        open_mail_server(postgres_url) as office,
+        open_site(postgres_url, CONVENOR_IMAP_URL=office.url) as other,
     ):
-        _, invitation = await invited(office.site)
-        await other.world.passes(minutes=1)
-        for number in range(A_DAY):
-            await office.replies(invitation, f"Thought {number}.")
-        await office.holds()
-        await other.settles()
+        _, invitation = await invite_kaja(office.site)
+        await other.world.advance(minutes=1)
+        for number in range(MAX_RESPONSES_PER_DAY):
+            await office.send_reply(invitation, f"Thought {number}.")
+        await office.wait_for_mailbox()
+        await other.run_pending()
         answered = [
-            message["In-Reply-To"] for site in (office.site, other) for message in site.letters.take()
+            message["In-Reply-To"]
+            for site in (office.site, other)
+            for message in site.mail_server.take_emails()
         ]
-        assert len(answered) == len(set(answered)) == A_DAY
+        assert len(answered) == len(set(answered)) == MAX_RESPONSES_PER_DAY
 
 
-async def test_yes_counts_only_if_the_email_held_the_whole_text_and_asked_one_thing(
-    office: PostOffice,
+async def test_reply_counts_only_if_email_had_full_text_of_one_poll(
+    office: MailServer,
 ) -> None:
-    ana, invitation = await invited(office.site)
-    await office.replies(invitation, "yes")
-    await office.answer()
+    ana, invitation = await invite_kaja(office.site)
+    await office.send_reply(invitation, "yes")
+    await office.wait_for_email()
 
     async def reply_agree(*lines: str) -> tuple[str, str]:
         """Run the commands, and return the text of Kaja's email and the subject of the response to "I agree"."""
         for line in lines:
-            assert (await ana.says(line)).ok, line
-        email = (await letters(office.site, days=1))[KAJA]
-        await office.replies(email, "I agree")
-        response = await office.answer()
-        return " ".join(text_of(email).split()), str(response["Subject"])
+            assert (await ana.send(line)).ok, line
+        email = (await collect_emails(office.site, days=1))[KAJA]
+        await office.send_reply(email, "I agree")
+        response = await office.wait_for_email()
+        return " ".join(get_email_text(email).split()), str(response["Subject"])
 
     text, subject = await reply_agree(
         '/call "The plan" text:"It costs 40 dollars." parts:"Purpose\nAccess" closes:"in 30 days"'
@@ -164,24 +179,24 @@ async def test_yes_counts_only_if_the_email_held_the_whole_text_and_asked_one_th
     )
     assert "2 things wait" in text
     assert subject == "Please vote on the page"
-    assert "Votes so far: 0 of 3" in await votes(ana, "P-3")
-    assert "Votes so far: 0 of 3" in await votes(ana, "P-4")
+    assert "Votes so far: 0 of 3" in await show_poll(ana, "P-3")
+    assert "Votes so far: 0 of 3" in await show_poll(ana, "P-4")
 
 
-async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
+async def test_ambiguous_automatic_or_unverified_reply_is_not_counted(office: MailServer) -> None:
     """Violate each condition in the table of the operator's guide, then vote on the page."""
-    ana, invitation = await invited(office.site)
+    ana, invitation = await invite_kaja(office.site)
     answers: list[EmailMessage] = []
     ignored_headers = {
         "Auto-Submitted": "auto-replied",
         "Precedence": "bulk",
         "List-Id": "<x.example.org>",
-        "Resent-From": OTHER,
+        "Resent-From": OTHER_ADDRESS,
         "Return-Path": "<>",
     }
-    await office.replies(invitation, "Yes", Subject="No answer to ours", In_Reply_To="<other@example.org>")
+    await office.send_reply(invitation, "Yes", Subject="No answer to ours", In_Reply_To="<other@example.org>")
     for name, value in ignored_headers.items():
-        await office.replies(invitation, "Yes", Subject=name, **{name: value})
+        await office.send_reply(invitation, "Yes", Subject=name, **{name: value})
     forged = {"Authentication-Results": "mx.example.org; dmarc=fail"}
     for text in (
         "Yes from me.",
@@ -191,98 +206,109 @@ async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
         "The islands are missing.",
         "",
     ):
-        await office.replies(invitation, text)
-        assert (await office.answer())["Subject"] == "Is this your vote?", text
-    for headers in ({"From": f"{KAJA}, {OTHER}"}, forged, {"From": f"'{KAJA}"}, {"From": OTHER}):
-        await office.replies(invitation, "Yes", **headers)
-        answers.append(await office.answer())
+        await office.send_reply(invitation, text)
+        assert (await office.wait_for_email())["Subject"] == "Is this your vote?", text
+    for headers in (
+        {"From": f"{KAJA}, {OTHER_ADDRESS}"},
+        forged,
+        {"From": f"'{KAJA}"},
+        {"From": OTHER_ADDRESS},
+    ):
+        await office.send_reply(invitation, "Yes", **headers)
+        answers.append(await office.wait_for_email())
         assert (answers[-1]["To"], answers[-1]["Subject"]) == (KAJA, "Was that you?"), "never to the sender"
-    await office.holds("No answer to ours")
-    assert "Votes so far: 0 of 3" in await votes(ana)
+    await office.wait_for_mailbox("No answer to ours")
+    assert "Votes so far: 0 of 3" in await show_poll(ana)
 
-    assert f"from {OTHER}." in text_of(answers[-1])
-    page = await office.site.visitor().reads(link_in(answers[-1]))
-    assert "Nothing is counted yet." in page.said
-    assert "You voted yes." in (await office.site.visitor().presses("Vote", page, **{"f-choice": "yes"})).said
-    assert "Votes so far: 1 of 3" in await votes(ana)
+    assert f"from {OTHER_ADDRESS}." in get_email_text(answers[-1])
+    page = await office.site.make_client().get(get_email_link(answers[-1]))
+    assert "Nothing is counted yet." in page.visible_text
+    assert (
+        "You voted yes."
+        in (await office.site.make_client().click("Vote", page, **{"f-choice": "yes"})).visible_text
+    )
+    assert "Votes so far: 1 of 3" in await show_poll(ana)
 
 
-async def test_a_longer_text_becomes_a_comment_or_an_objection(office: PostOffice) -> None:
-    ana, invitation = await invited(office.site)
-    await office.replies(invitation, "The islands are missing in section 3 of the draft.")
-    page = await office.site.visitor().reads(link_in(await office.answer()))
+async def test_free_text_reply_can_be_posted_as_an_objection(office: MailServer) -> None:
+    ana, invitation = await invite_kaja(office.site)
+    await office.send_reply(invitation, "The islands are missing in section 3 of the draft.")
+    page = await office.site.make_client().get(get_email_link(await office.wait_for_email()))
     text = "The islands are missing in section 3 of the draft."
     assert f"\n{text}</textarea>" in page.text
-    posted = await office.site.visitor().presses("Object with this", page, **{"f-text": text})
-    assert f"Objection posted: “{text}”" in posted.said
-    assert "Kaja Petersen objects to" in (await ana.whispers("/me")).text
+    posted = await office.site.make_client().click("Object with this", page, **{"f-text": text})
+    assert f"Objection posted: “{text}”" in posted.visible_text
+    assert "Kaja Petersen objects to" in (await ana.send_dm("/me")).text
 
 
-async def test_several_secret_changed_and_closed_questions(office: PostOffice) -> None:
-    ana, invitation = await invited(office.site)
-    assert (await ana.says('/poll amend P-1 text:"With the names of all members."')).ok
-    await office.replies(invitation, "yes")
-    changed = await office.answer()
+async def test_reply_to_edited_multiple_secret_or_closed_polls_is_not_counted(office: MailServer) -> None:
+    ana, invitation = await invite_kaja(office.site)
+    assert (await ana.send('/poll amend P-1 text:"With the names of all members."')).ok
+    await office.send_reply(invitation, "yes")
+    changed = await office.wait_for_email()
     assert changed["Subject"] == "The question has changed"
-    browser = office.site.visitor()
-    await browser.presses("Yes", await browser.reads(link_in(changed)))
-    assert (await ana.says('/poll "Who pays?" options:"Members|The fund" closes:"in 5 days"')).ok
-    assert (await ana.says('/poll "Meet in May?" closes:"in 5 days"')).ok
-    both = (await letters(office.site, days=2))[KAJA]
-    assert "Or answer" not in text_of(both)
-    await office.replies(both, "yes")
-    assert (await office.answer())["Subject"] == "Please answer on the page"
-    await office.replies(both, "P-2: 2")
-    assert "Who pays?" in (await office.site.visitor().reads(link_in(await office.answer()))).said
-    assert "Votes so far: 0 of 3" in await votes(ana, "P-2")
+    browser = office.site.make_client()
+    await browser.click("Yes", await browser.get(get_email_link(changed)))
+    assert (await ana.send('/poll "Who pays?" options:"Members|The fund" closes:"in 5 days"')).ok
+    assert (await ana.send('/poll "Meet in May?" closes:"in 5 days"')).ok
+    both = (await collect_emails(office.site, days=2))[KAJA]
+    assert "Or answer" not in get_email_text(both)
+    await office.send_reply(both, "yes")
+    assert (await office.wait_for_email())["Subject"] == "Please answer on the page"
+    await office.send_reply(both, "P-2: 2")
+    assert (
+        "Who pays?"
+        in (await office.site.make_client().get(get_email_link(await office.wait_for_email()))).visible_text
+    )
+    assert "Votes so far: 0 of 3" in await show_poll(ana, "P-2")
 
-    assert (await ana.says('/poll "Whom do we send?" options:"Ana|Ben" secret:yes closes:"in 4 days"')).ok
-    secret = (await letters(office.site, days=1))[KAJA]
-    await office.replies(secret, "P-4 1")
-    assert (await office.answer())["Subject"] == "Please vote on the page"
-    await letters(office.site, days=9)
-    await office.replies(both, "P-2: 1")
-    late = await office.answer()
+    assert (await ana.send('/poll "Whom do we send?" options:"Ana|Ben" secret:yes closes:"in 4 days"')).ok
+    secret = (await collect_emails(office.site, days=1))[KAJA]
+    await office.send_reply(secret, "P-4 1")
+    assert (await office.wait_for_email())["Subject"] == "Please vote on the page"
+    await collect_emails(office.site, days=9)
+    await office.send_reply(both, "P-2: 1")
+    late = await office.wait_for_email()
     assert late["Subject"] == "Too late"
-    assert "The poll closed" in text_of(late)
+    assert "The poll closed" in get_email_text(late)
 
 
-async def test_stop_ends_our_emails_and_reports_of_refusal_are_understood(office: PostOffice) -> None:
-    ana, invitation = await invited(office.site)
-    await office.posts(_report(invitation))
-    await office.holds()
-    await office.site.world.passes(minutes=1)
-    assert "E-mail to Kaja Petersen does not arrive." in (await ana.says("/inbox")).text
-    await office.replies(invitation, "stop")
-    assert "You get no more e-mails from Harmattan." in text_of(await office.answer())
-    assert "Kaja" not in (await ana.says("/member list")).text
+async def test_bounce_is_reported_and_stop_unsubscribes(office: MailServer) -> None:
+    ana, invitation = await invite_kaja(office.site)
+    await office.send_email(_make_bounce(invitation))
+    await office.wait_for_mailbox()
+    await office.site.world.advance(minutes=1)
+    assert "E-mail to Kaja Petersen does not arrive." in (await ana.send("/inbox")).text
+    await office.send_reply(invitation, "stop")
+    assert "You get no more e-mails from Harmattan." in get_email_text(await office.wait_for_email())
+    assert "Kaja" not in (await ana.send("/member list")).text
 
-    findings = {finding.about: finding for finding in await office.site.email.check(())}
-    assert "an e-mail came back after" in findings["answers"].found
-    await office.holds()
+    findings = {finding.subject: finding for finding in await office.site.email.check(())}
+    assert "an e-mail came back after" in findings["answers"].finding
+    await office.wait_for_mailbox()
 
 
-async def test_a_bounce_that_arrives_later_is_in_the_delivery_log(office: PostOffice) -> None:
-    ana, invitation = await invited(office.site)
-    await office.replies(invitation, "yes")
-    await office.answer()
-    assert (await ana.says('/poll open "Meet in May?" closes:"in 5 days"')).ok
-    email = (await letters(office.site, days=1))[KAJA]
+async def test_a_bounce_that_arrives_later_is_in_the_delivery_log(office: MailServer) -> None:
+    ana, invitation = await invite_kaja(office.site)
+    await office.send_reply(invitation, "yes")
+    await office.wait_for_email()
+    assert (await ana.send('/poll open "Meet in May?" closes:"in 5 days"')).ok
+    email = (await collect_emails(office.site, days=1))[KAJA]
 
-    await office.posts(_report(email))
-    await office.holds()
+    await office.send_email(_make_bounce(email))
+    await office.wait_for_mailbox()
 
-    log = await office.site.world.reads(lambda tx: delivery_log.list_log(tx, ALWAYS))
+    log = await office.site.world.read_db(lambda tx: delivery_log.list_log_entries(tx, EPOCH))
     failed = [entry for entry in log if entry.notification.state is DeliveryState.FAILED]
-    assert [(entry.person, entry.notification.short_id, entry.notification.reason) for entry in failed] == [
-        ("Kaja Petersen", "P-2", Reason.BOUNCED)
-    ]
+    assert [
+        (entry.person_name, entry.notification.short_id, entry.notification.reason) for entry in failed
+    ] == [("Kaja Petersen", "P-2", DeliveryReason.BOUNCED)]
 
 
-def _report(letter: EmailMessage) -> bytes:
+def _make_bounce(original: EmailMessage) -> bytes:
     """Return a delivery status notification for the email (RFC 3464)."""
     return f"""From: MAILER-DAEMON@mx.example.org
-To: {letter["From"]}
+To: {original["From"]}
 Subject: Undelivered Mail Returned to Sender
 Message-ID: <report@mx.example.org>
 Content-Type: multipart/report; report-type=delivery-status; boundary="b"
@@ -296,56 +322,56 @@ Content-Type: message/delivery-status
 
 Reporting-MTA: dns; mx.example.org
 
-Final-Recipient: rfc822; {letter["To"]}
+Final-Recipient: rfc822; {original["To"]}
 Action: failed
 Status: 5.1.1
 
 --b
 Content-Type: message/rfc822
 
-{letter.as_string(policy=default.clone(refold_source="none"))}
+{original.as_string(policy=default.clone(refold_source="none"))}
 --b--
 """.encode()
 
 
-async def test_machines_do_not_talk_for_ever_and_broken_emails_harm_nothing(office: PostOffice) -> None:
+async def test_reply_loops_are_limited_and_malformed_emails_are_harmless(office: MailServer) -> None:
     """An autoresponder replies to every email without identifying itself as automatic."""
-    _, invitation = await invited(office.site)
-    for number in range(A_DAY + 2):
-        await office.replies(invitation, f"I am away. Ticket {number}.")
+    _, invitation = await invite_kaja(office.site)
+    for number in range(MAX_RESPONSES_PER_DAY + 2):
+        await office.send_reply(invitation, f"I am away. Ticket {number}.")
     message_id = f"In-Reply-To: {invitation['Message-ID']}\n".encode()
-    await office.posts(b"Subject: Broken\n" + message_id + b"From: \xff\n\n\xfe\x00")
+    await office.send_email(b"Subject: Broken\n" + message_id + b"From: \xff\n\n\xfe\x00")
     huge = EmailMessage()
     huge["From"], huge["Subject"], huge["In-Reply-To"] = HLA, "Huge", invitation["Message-ID"]
     huge.set_content("yes")
-    huge.add_attachment(b"x" * parser.MOST, maintype="image", subtype="png", filename="x.png")
-    parsed = parser.read(huge.as_bytes(), US)
-    assert (parsed.text, parsed.has_files) == ("yes", True)
+    huge.add_attachment(b"x" * parser.MAX_EMAIL_BYTES, maintype="image", subtype="png", filename="x.png")
+    parsed = parser.parse_email(huge.as_bytes(), BOT_ADDRESS)
+    assert (parsed.text, parsed.has_attachments) == ("yes", True)
     deep = b"".join(b"Content-Type: multipart/mixed; boundary=b%d\n\n--b%d\n" % (n, n) for n in range(30))
-    await office.posts(b"Subject: Deep\n" + message_id + deep)
-    await office.replies(invitation, "yes")
-    await office.holds("Deep (set aside)")
-    subjects = [message["Subject"] for message in office.site.letters.take()]
-    assert (len(subjects), subjects[-1]) == (A_DAY + 1, "Counted: yes"), "that is always told"
-    assert office.site.email.set_aside() == 1
+    await office.send_email(b"Subject: Deep\n" + message_id + deep)
+    await office.send_reply(invitation, "yes")
+    await office.wait_for_mailbox("Deep (set aside)")
+    subjects = [message["Subject"] for message in office.site.mail_server.take_emails()]
+    assert (len(subjects), subjects[-1]) == (MAX_RESPONSES_PER_DAY + 1, "Counted: yes"), "that is always told"
+    assert office.site.email.count_unreadable_emails() == 1
 
     received: list[bytes] = []  # After a restart, the flagged email is skipped.
     has_received = asyncio.Event()
 
-    async def handle(raw: bytes, is_whole: bool) -> Handling:
+    async def handle(raw: bytes, is_whole: bool) -> MailboxAction:
         received.append(raw)
         has_received.set()
-        return Handling.LEAVE
+        return MailboxAction.LEAVE
 
-    await office.posts(b"Subject: Next\n\n")
-    task = asyncio.create_task(Mailbox(office.url, office.site.world.stage.clock).run(handle))
-    await asyncio.wait_for(has_received.wait(), PATIENCE)
+    await office.send_email(b"Subject: Next\n\n")
+    task = asyncio.create_task(MailboxWatcher(office.url, office.site.world.simulation.clock).run(handle))
+    await asyncio.wait_for(has_received.wait(), TIMEOUT_SECONDS)
     task.cancel()
     await asyncio.gather(task, return_exceptions=True)
     assert received[0].startswith(b"Subject: Next")
 
 
-async def test_news_that_comes_with_the_start_of_the_wait_is_heard() -> None:
+async def test_email_announced_at_start_of_idle_is_fetched() -> None:
     """Otherwise a reply that arrives at that moment stays unread for five minutes."""
     searched: asyncio.Future[None] = asyncio.get_running_loop().create_future()
     untagged = {b"CAPABILITY": b"IMAP4rev1 IDLE", b"SEARCH": b""}
@@ -364,24 +390,26 @@ async def test_news_that_comes_with_the_start_of_the_wait_is_heard() -> None:
             writer.write(tag + b" OK done\r\n")
         writer.close()
 
-    async def handle(raw: bytes, is_whole: bool) -> Handling:
+    async def handle(raw: bytes, is_whole: bool) -> MailboxAction:
         raise AssertionError("the search finds nothing")
 
-    async with await asyncio.start_server(serve, "127.0.0.1", port := free_port()):
+    async with await asyncio.start_server(serve, "127.0.0.1", port := get_free_port()):
         task = asyncio.create_task(
-            Mailbox(f"imap://bot:secret@127.0.0.1:{port}", VirtualClock(START)).run(handle)
+            MailboxWatcher(f"imap://bot:secret@127.0.0.1:{port}", VirtualClock(START)).run(handle)
         )
-        await asyncio.wait_for(searched, PATIENCE)
+        await asyncio.wait_for(searched, TIMEOUT_SECONDS)
         task.cancel()
         await asyncio.gather(task, return_exceptions=True)
 
 
 @pytest.mark.parametrize("program", ["s-nail", "swaks"])
-async def test_with_a_real_program(office: PostOffice, program: str, tmp_path: Path) -> None:
+async def test_reply_from_real_email_client_is_counted(
+    office: MailServer, program: str, tmp_path: Path
+) -> None:
     if shutil.which(program) is None:
         pytest.skip(f"{program} is not installed")
-    ana, invitation = await invited(office.site)
-    port, message_id = office.site.letters.port, str(invitation["Message-ID"])
+    ana, invitation = await invite_kaja(office.site)
+    port, message_id = office.site.mail_server.port, str(invitation["Message-ID"])
     if program == "swaks":
         args = [
             "--server",
@@ -389,7 +417,7 @@ async def test_with_a_real_program(office: PostOffice, program: str, tmp_path: P
             "--from",
             KAJA,
             "--to",
-            US,
+            BOT_ADDRESS,
             "--header",
             f"In-Reply-To: {message_id}",
             "--body",
@@ -419,5 +447,5 @@ async def test_with_a_real_program(office: PostOffice, program: str, tmp_path: P
     process = await asyncio.create_subprocess_exec(program, *args, stdin=PIPE, stdout=PIPE, stderr=STDOUT)
     output, _ = await process.communicate(stdin.encode())
     assert process.returncode == 0, output.decode()
-    assert (await office.answer())["Subject"] == "Counted: no"
-    assert "Votes so far: 1 of 3" in await votes(ana)
+    assert (await office.wait_for_email())["Subject"] == "Counted: no"
+    assert "Votes so far: 1 of 3" in await show_poll(ana)

@@ -17,50 +17,52 @@ from jsonschema_rs import Draft7Validator
 from slack_sdk.models.blocks import DataVisualizationBlock
 
 ROOT = Path(__file__).parent.parent.parent.parent
-FOLDER = Path(os.environ.get("CONVENOR_CONTRACTS") or ROOT.parent / "shared" / "contracts") / "slack"
+CONTRACTS_DIR = Path(os.environ.get("CONVENOR_CONTRACTS") or ROOT.parent / "shared" / "contracts") / "slack"
 
-needed = pytest.mark.skipif(not FOLDER.is_dir(), reason=f"Slack's published contracts are not in {FOLDER}")
+requires_contracts = pytest.mark.skipif(
+    not CONTRACTS_DIR.is_dir(), reason=f"Slack's published contracts are not in {CONTRACTS_DIR}"
+)
 
 
-def _read(name: str) -> Any:
-    return json.loads((FOLDER / name).read_text(encoding="utf-8"))
+def _load_json(name: str) -> Any:
+    return json.loads((CONTRACTS_DIR / name).read_text(encoding="utf-8"))
 
 
 @cache
-def _validator(name: str) -> Draft7Validator:
-    return Draft7Validator(_read(name), validate_formats=False)
+def _load_validator(name: str) -> Draft7Validator:
+    return Draft7Validator(_load_json(name), validate_formats=False)
 
 
-def faults(schema: str, given: Any) -> list[str]:
+def list_schema_errors(schema: str, instance: Any) -> list[str]:
     """List the schema violations of an instance, each with its JSON path."""
     return [
         f"{'/'.join(map(str, error.instance_path))}: {error.message[:300]}"
-        for error in _validator(schema).iter_errors(given)
+        for error in _load_validator(schema).iter_errors(instance)
     ]
 
 
-def message_faults(blocks: Any) -> list[str]:
+def list_message_errors(blocks: Any) -> list[str]:
     """List the schema violations of message blocks. Charts have no schema yet, so the Slack SDK checks them."""
     charts = [block for block in blocks if block["type"] == "data_visualization"]
     for chart in charts:
         DataVisualizationBlock(**chart).to_dict()  # Raises if the block is invalid.
     rest = [block for block in blocks if block not in charts]
-    return faults("slack-types-schema/MessageBlocks.limits.schema.json", rest) if rest else []
+    return list_schema_errors("slack-types-schema/MessageBlocks.limits.schema.json", rest) if rest else []
 
 
-def view_faults(view: Any) -> list[str]:
+def list_view_errors(view: Any) -> list[str]:
     name = {"modal": "Modal", "home": "Home"}[view["type"]]
-    return faults(f"slack-types-schema/{name}.limits.schema.json", view)
+    return list_schema_errors(f"slack-types-schema/{name}.limits.schema.json", view)
 
 
 @cache
-def event(name: str) -> dict[str, Any]:
+def get_event_spec(name: str) -> dict[str, Any]:
     """Return the API reference entry for an event."""
-    return dict(_read(f"slack-api-ref/events/{name}.json"))
+    return dict(_load_json(f"slack-api-ref/events/{name}.json"))
 
 
 @cache
-def method(name: str) -> dict[str, Any] | None:
+def find_method_spec(name: str) -> dict[str, Any] | None:
     """Return the API reference entry for a method, or None if there is none."""
-    file = FOLDER / "slack-api-ref" / "docs.slack.dev" / "methods" / f"{name}.json"
-    return _read(str(file.relative_to(FOLDER))) if file.is_file() else None
+    file = CONTRACTS_DIR / "slack-api-ref" / "docs.slack.dev" / "methods" / f"{name}.json"
+    return _load_json(str(file.relative_to(CONTRACTS_DIR))) if file.is_file() else None

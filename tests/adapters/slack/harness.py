@@ -8,80 +8,82 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Any
 
-from adapters.slack.directory import Directory
+from adapters.slack.directory import UserDirectory
 from adapters.slack.dispatch import InteractionDispatcher
 from adapters.slack.gateway import SlackGateway
-from adapters.slack.http_mode import Http
-from adapters.slack.listeners import Listeners
+from adapters.slack.http_mode import HttpModeHandler
+from adapters.slack.listeners import SlackListeners
 from adapters.slack.member_events import SlackMemberEvents
 from adapters.slack.rate_limit import RateLimiter
 from adapters.slack.responses import Responder
-from adapters.slack.user_groups import UserGroups
-from adapters.slack.workspaces import Workspaces
-from bot.app.bootstrap import App, build
+from adapters.slack.user_groups import UserGroupResolver
+from adapters.slack.workspaces import WorkspaceRegistry
+from bot.app.bootstrap import App, build_app
 from bot.engine.platform import HttpRequest, HttpResponse
 from bot.framework.commands import Shortcut
 from bot.i18n import Text
 from bot.system import SystemClock, VirtualClock
-from tests.adapters.slack.fake_server import BOT_TOKEN, PATIENCE, Loopback
-from tests.adapters.slack.users import SECRET, body_of, signed
+from tests.adapters.slack.fake_server import BOT_TOKEN, TIMEOUT_SECONDS, FakeSlack
+from tests.adapters.slack.users import SIGNING_SECRET, encode_body, make_signature_headers
 from tests.support.harness import START
 
-SHORTCUT = Shortcut(name=Text("Ask about it"), description=Text("Ask"), message="question")
+SHORTCUT = Shortcut(name=Text("Ask about it"), description=Text("Ask"), message_param="question")
 
 
 @dataclass(slots=True)
-class Rig:
+class SlackRig:
     """The in-process Slack adapter, with one message shortcut.
 
     Its acknowledgement timeout is much longer than Slack's. Tests of slow requests set their own.
     """
 
-    slack: Loopback
+    slack: FakeSlack
     app: App
-    workspaces: Workspaces
-    answers: Responder
-    listening: Listeners
-    http: Http
+    workspaces: WorkspaceRegistry
+    responder: Responder
+    listeners: SlackListeners
+    http: HttpModeHandler
 
-    async def posts(self) -> None:
+    async def run_pending(self) -> None:
         """Run all due jobs and deliver the pending messages."""
         await self.app.scheduler.run_pending()
 
     async def deliver(self, kind: str, payload: dict[str, Any]) -> dict[str, Any]:
-        response = await self.sends(kind, payload)
+        response = await self.post_payload(kind, payload)
         assert response.status == 200, response
         return dict(json.loads(response.body)) if response.body.startswith(b"{") else {}
 
-    async def sends(self, kind: str, payload: dict[str, Any]) -> HttpResponse:
-        body, content_type = body_of(kind, payload)
-        headers = {name.lower(): value for name, value in signed(body).items()}
-        return await self.http.serve(
+    async def post_payload(self, kind: str, payload: dict[str, Any]) -> HttpResponse:
+        body, content_type = encode_body(kind, payload)
+        headers = {name.lower(): value for name, value in make_signature_headers(body).items()}
+        return await self.http.handle_request(
             HttpRequest("POST", "/", {}, {**headers, "content-type": content_type}, body)
         )
 
 
 @asynccontextmanager
-async def rigged(slack: Loopback, database_url: str) -> AsyncIterator[Rig]:
-    workspaces = Workspaces(f"{slack.address}/api", BOT_TOKEN)
+async def open_rig(slack: FakeSlack, database_url: str) -> AsyncIterator[SlackRig]:
+    workspaces = WorkspaceRegistry(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
     # Every test starts on the same day, because "friday" means something else on a Friday.
-    app = build(
+    app = build_app(
         database_url, {"slack": SlackGateway(workspaces, RateLimiter(0.0))}, clock=VirtualClock(START)
     )
-    async with beside(slack, workspaces, app) as rig:
+    async with attach_rig(slack, workspaces, app) as rig:
         yield rig
     await app.close()
     await workspaces.close()
 
 
 @asynccontextmanager
-async def beside(slack: Loopback, workspaces: Workspaces, app: App) -> AsyncIterator[Rig]:
+async def attach_rig(slack: FakeSlack, workspaces: WorkspaceRegistry, app: App) -> AsyncIterator[SlackRig]:
     """Connect the fake Slack to an existing app, which may also serve other platforms."""
-    responder = Responder(workspaces, PATIENCE)
-    directory = Directory(workspaces)
-    dispatcher = InteractionDispatcher(app.engine, directory, responder, UserGroups(workspaces, directory))
-    listeners = Listeners(
+    responder = Responder(workspaces, TIMEOUT_SECONDS)
+    directory = UserDirectory(workspaces)
+    dispatcher = InteractionDispatcher(
+        app.engine, directory, responder, UserGroupResolver(workspaces, directory)
+    )
+    listeners = SlackListeners(
         workspaces,
         dispatcher,
         responder,
@@ -89,5 +91,12 @@ async def beside(slack: Loopback, workspaces: Workspaces, app: App) -> AsyncIter
         None,
         SlackMemberEvents(app.engine, directory, workspaces),
     )
-    yield Rig(slack, app, workspaces, responder, listeners, Http(SECRET, SystemClock(), listeners.app))
+    yield SlackRig(
+        slack,
+        app,
+        workspaces,
+        responder,
+        listeners,
+        HttpModeHandler(SIGNING_SECRET, SystemClock(), listeners.app),
+    )
     await listeners.close()

@@ -10,46 +10,46 @@ from typing import Any
 from slack_sdk.models.blocks import DataVisualizationBlock, TableBlock
 
 from adapters.common.pagination import MAX_PAGES
-from adapters.slack.modals import Origin, form_view
-from adapters.slack.pagination import posted
-from adapters.slack.rendering import Rendered, render, text_of
+from adapters.slack.modals import ModalOrigin, render_form_modal
+from adapters.slack.pagination import render_post_pages
+from adapters.slack.rendering import RenderedMessage, get_block_text, render_message
 from bot.blocks import Block
 from bot.models.interactions import Form, MessageContent, UserLocale
 
-STORY_LANGUAGES = ("en", "fr")
+SCENARIO_LANGUAGES = ("en", "fr")
 """The languages in which every scenario's messages are checked.
 
 The others are covered by tests/integration/test_french.py, so that each adds only seconds.
 """
-BLOCKS, VIEW_BLOCKS = 50, 100
-_BARE = re.compile(
+MAX_MESSAGE_BLOCKS, MAX_VIEW_BLOCKS = 50, 100
+_UNPREFIXED_COMMAND = re.compile(
     r"(?<![\w/.:~<-])/(group|member|poll|objection|decision|rota|action|reminder|digest|record|charter|me|help|privacy"
     r"|language|zone|call|manage|undo|vote|object|outcome|meet|meeting|remind|away|join|inbox)\b(?!/)"
 )
-TEXTS = {"plain_text": 3000, "mrkdwn": 3000}
+TEXT_TYPES = {"plain_text": 3000, "mrkdwn": 3000}
 
 
 def check_slack(
-    blocks: tuple[Block, ...], reader: UserLocale, languages: Sequence[str] = STORY_LANGUAGES
+    blocks: tuple[Block, ...], locale: UserLocale, languages: Sequence[str] = SCENARIO_LANGUAGES
 ) -> None:
     for language in languages:
-        _check(blocks, UserLocale(language, reader.zone))
+        _check_blocks(blocks, UserLocale(language, locale.timezone))
 
 
 @lru_cache(maxsize=4096)
-def _check(blocks: tuple[Block, ...], reader: UserLocale) -> None:
-    check_rendered(render(blocks, reader))
-    pages = posted(MessageContent(blocks, reader, ""), MAX_PAGES)
+def _check_blocks(blocks: tuple[Block, ...], locale: UserLocale) -> None:
+    check_rendered(render_message(blocks, locale))
+    pages = render_post_pages(MessageContent(blocks, locale, ""), MAX_PAGES)
     if len(pages) > 1:
-        for page in (*pages, *posted(MessageContent(blocks, reader, "", card=True), MAX_PAGES)):
+        for page in (*pages, *render_post_pages(MessageContent(blocks, locale, "", is_card=True), MAX_PAGES)):
             check_rendered(page)
 
 
-def check_rendered(rendered: Rendered) -> None:
+def check_rendered(rendered: RenderedMessage) -> None:
     assert 0 < len(rendered.text) <= 4000
-    check_commands(rendered.text, *texts(rendered.blocks))
-    assert 0 < len(rendered.blocks) <= BLOCKS
-    assert sum(len(text) for text in texts(rendered.blocks)) <= 13_000
+    check_commands(rendered.text, *list_block_texts(rendered.blocks))
+    assert 0 < len(rendered.blocks) <= MAX_MESSAGE_BLOCKS
+    assert sum(len(text) for text in list_block_texts(rendered.blocks)) <= 13_000
     assert sum(block["type"] == "table" for block in rendered.blocks) <= 1
     rows = [block["elements"] for block in rendered.blocks if block["type"] == "actions"]
     ids = [element["action_id"] for row in rows for element in row]
@@ -62,7 +62,7 @@ def check_commands(*texts: str) -> None:
     """Assert that every command in the texts can be typed in Slack as written."""
     for text in texts:
         for line in text.split("\n"):
-            match = None if "/" not in line else _BARE.search(line)
+            match = None if "/" not in line else _UNPREFIXED_COMMAND.search(line)
             assert match is None or "typed" in line or "saisi" in line, (
                 f"{match} cannot be typed in Slack: {line}"
             )
@@ -88,7 +88,7 @@ def check_block(block: dict[str, Any]) -> None:
             assert 0 < len(block["elements"]) <= 5
             for element in block["elements"]:
                 assert 0 < len(element["action_id"]) <= 255
-                check_pressed(element)
+                check_action_element(element)
         case "input":
             check_text(block["label"], 2000, "plain_text")
             if "hint" in block:
@@ -99,7 +99,7 @@ def check_block(block: dict[str, Any]) -> None:
             raise AssertionError(f"unexpected block type: {other}")
 
 
-def check_pressed(element: dict[str, Any]) -> None:
+def check_action_element(element: dict[str, Any]) -> None:
     match element["type"]:
         case "button":
             check_text(element["text"], 75, "plain_text")
@@ -142,22 +142,22 @@ def check_input(element: dict[str, Any]) -> None:
             raise AssertionError(f"unexpected input type: {other}")
 
 
-def check_text(text: dict[str, Any], most: int, kind: str = "") -> None:
-    assert 0 < len(text["text"].strip()) <= len(text["text"]) <= most, text
-    assert text["type"] in ((kind,) if kind else TEXTS)
+def check_text(text: dict[str, Any], max_length: int, kind: str = "") -> None:
+    assert 0 < len(text["text"].strip()) <= len(text["text"]) <= max_length, text
+    assert text["type"] in ((kind,) if kind else TEXT_TYPES)
     if text["type"] == "mrkdwn":
         assert text["verbatim"] is True, "Slack would link names in this text"
 
 
-def texts(blocks: Sequence[dict[str, Any]]) -> list[str]:
-    return [text for block in blocks if (text := text_of(block))]
+def list_block_texts(blocks: Sequence[dict[str, Any]]) -> list[str]:
+    return [text for block in blocks if (text := get_block_text(block))]
 
 
 def check_slack_form(form: Form) -> None:
-    view = form_view(
-        form, Origin("slack:T1/C1", "https://hooks.slack.com/" + "x" * 200, form.draft, form.path)
+    view = render_form_modal(
+        form, ModalOrigin("slack:T1/C1", "https://hooks.slack.com/" + "x" * 200, form.draft, form.path)
     )
-    assert len(view["blocks"]) <= VIEW_BLOCKS
+    assert len(view["blocks"]) <= MAX_VIEW_BLOCKS
     assert len(view["private_metadata"]) <= 3000
     for part in ("title", "submit", "close"):
         check_text(view[part], 24, "plain_text")

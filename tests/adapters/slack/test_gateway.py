@@ -10,16 +10,16 @@ import pytest
 
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.rate_limit import RateLimiter
-from adapters.slack.workspaces import Installation, Workspaces
+from adapters.slack.workspaces import Installation, WorkspaceRegistry
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Breakdown, Button, ButtonRow, Heading, Paragraph, StatusLine, Tone
 from bot.errors import DeliveryFailure, DeliveryOutcome, GatewayError
-from bot.i18n import RelativeTime, Text, verbatim
+from bot.i18n import RelativeTime, Text, verbatim_text
 from bot.models.interactions import MessageContent, UserLocale
 from bot.ports import SearchUnsupportedError
 from tests.adapters.slack import contract
-from tests.adapters.slack.conftest import free_port
-from tests.adapters.slack.fake_server import BOT_TOKEN, TEAM, Fault, Loopback
+from tests.adapters.slack.conftest import get_free_port
+from tests.adapters.slack.fake_server import BOT_TOKEN, TEAM, FakeSlack, InjectedFault
 
 AT = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 TEA = ChannelRef("slack", TEAM, "C0TEA")
@@ -27,236 +27,246 @@ BOARD = ChannelRef("slack", TEAM, "C0BOARD")
 ANA = AccountRef("slack", TEAM, "U0ANA")
 
 
-def view(text: str = "Tea?", nonce: str = "n1") -> MessageContent:
-    blocks = (Heading(Text("A poll")), Paragraph(verbatim(text)), ButtonRow((Button(Text("Yes"), "me"),)))
+def make_content(text: str = "Tea?", nonce: str = "n1") -> MessageContent:
+    blocks = (
+        Heading(Text("A poll")),
+        Paragraph(verbatim_text(text)),
+        ButtonRow((Button(Text("Yes"), "me"),)),
+    )
     return MessageContent(blocks, UserLocale(), nonce)
 
 
 @pytest.fixture
-async def gateway(slack: Loopback) -> AsyncIterator[SlackGateway]:
+async def gateway(slack: FakeSlack) -> AsyncIterator[SlackGateway]:
     """A gateway without a message interval, which is tested separately."""
-    slack.people["U0ANA"] = {"id": "U0ANA"}
-    workspaces = Workspaces(f"{slack.address}/api", BOT_TOKEN)
+    slack.users["U0ANA"] = {"id": "U0ANA"}
+    workspaces = WorkspaceRegistry(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
     yield SlackGateway(workspaces, RateLimiter(0.0))
     await workspaces.close()
 
 
-async def refused(gateway: SlackGateway, channel: ChannelRef = TEA) -> GatewayError:
+async def post_and_fail(gateway: SlackGateway, channel: ChannelRef = TEA) -> GatewayError:
     with pytest.raises(GatewayError) as caught:
-        await gateway.post(channel, view())
+        await gateway.post(channel, make_content())
     return caught.value
 
 
-async def test_post_can_be_edited(slack: Loopback, gateway: SlackGateway) -> None:
-    ref = await gateway.post(TEA, view())
+async def test_post_can_be_edited(slack: FakeSlack, gateway: SlackGateway) -> None:
+    ref = await gateway.post(TEA, make_content())
     (message,) = slack.messages
     assert (ref.channel, ref.message) == (TEA, message.ts)
-    assert (message.text, message.words) == ("A poll", "A poll\nTea?")
-    await gateway.edit(ref, view("Coffee?"))
-    assert (message.words, message.edits) == ("A poll\nCoffee?", 1)
+    assert (message.text, message.block_text) == ("A poll", "A poll\nTea?")
+    await gateway.edit(ref, make_content("Coffee?"))
+    assert (message.block_text, message.edits) == ("A poll\nCoffee?", 1)
     # By default, Slack would parse @channel and names in an edit.
     for method in ("chat.postMessage", "chat.update"):
-        (params,) = slack.called(method)
+        (params,) = slack.list_calls(method)
         assert (params["parse"], params["link_names"]) == ("none", False)
 
 
-async def test_direct_message_can_be_edited(slack: Loopback, gateway: SlackGateway) -> None:
-    ref = await gateway.post(ChannelRef.private(ANA), view())
+async def test_direct_message_can_be_edited(slack: FakeSlack, gateway: SlackGateway) -> None:
+    ref = await gateway.post(ChannelRef.private(ANA), make_content())
     (message,) = slack.messages
     assert message.channel == "DU0ANA"
-    await gateway.edit(ref, view("Coffee?"))
+    await gateway.edit(ref, make_content("Coffee?"))
     assert message.edits == 1
 
 
-async def test_post_can_be_deleted(slack: Loopback, gateway: SlackGateway) -> None:
-    ref = await gateway.post(TEA, view())
+async def test_post_can_be_deleted(slack: FakeSlack, gateway: SlackGateway) -> None:
+    ref = await gateway.post(TEA, make_content())
     await gateway.delete(ref)
     assert not slack.messages
     await gateway.delete(ref)  # Deleting a deleted message is not an error.
 
 
-async def test_post_to_thread_stays_in_thread(slack: Loopback, gateway: SlackGateway) -> None:
-    await gateway.post(ChannelRef("slack", TEAM, "C0TEA", "1.5"), view())
+async def test_post_to_thread_stays_in_thread(slack: FakeSlack, gateway: SlackGateway) -> None:
+    await gateway.post(ChannelRef("slack", TEAM, "C0TEA", "1.5"), make_content())
     assert slack.messages[0].thread == "1.5"
 
 
 @pytest.mark.parametrize(
     ("fault", "outcome", "permanent", "unavailable"),
     [
-        (Fault(error="is_archived"), DeliveryOutcome.NOT_SENT, True, False),
-        (Fault(error="channel_not_found"), DeliveryOutcome.NOT_SENT, True, False),
-        (Fault(error="token_revoked"), DeliveryOutcome.NOT_SENT, False, True),
-        (Fault(error="missing_scope"), DeliveryOutcome.NOT_SENT, True, False),
-        (Fault(error="invalid_blocks"), DeliveryOutcome.NOT_SENT, True, False),
-        (Fault(error="restricted_action_read_only_channel"), DeliveryOutcome.NOT_SENT, True, False),
-        (Fault(error="something_new"), DeliveryOutcome.NOT_SENT, False, False),
-        (Fault(error="internal_error"), DeliveryOutcome.UNKNOWN, False, True),
-        (Fault(500), DeliveryOutcome.UNKNOWN, False, True),
-        (Fault(503, done=True), DeliveryOutcome.UNKNOWN, False, True),
-        (Fault(200), DeliveryOutcome.UNKNOWN, False, True),
+        (InjectedFault(error="is_archived"), DeliveryOutcome.NOT_SENT, True, False),
+        (InjectedFault(error="channel_not_found"), DeliveryOutcome.NOT_SENT, True, False),
+        (InjectedFault(error="token_revoked"), DeliveryOutcome.NOT_SENT, False, True),
+        (InjectedFault(error="missing_scope"), DeliveryOutcome.NOT_SENT, True, False),
+        (InjectedFault(error="invalid_blocks"), DeliveryOutcome.NOT_SENT, True, False),
+        (InjectedFault(error="restricted_action_read_only_channel"), DeliveryOutcome.NOT_SENT, True, False),
+        (InjectedFault(error="something_new"), DeliveryOutcome.NOT_SENT, False, False),
+        (InjectedFault(error="internal_error"), DeliveryOutcome.UNKNOWN, False, True),
+        (InjectedFault(500), DeliveryOutcome.UNKNOWN, False, True),
+        (InjectedFault(503, takes_effect=True), DeliveryOutcome.UNKNOWN, False, True),
+        (InjectedFault(200), DeliveryOutcome.UNKNOWN, False, True),
     ],
 )
 async def test_api_errors_are_classified(
-    fault: Fault,
+    fault: InjectedFault,
     outcome: DeliveryOutcome,
     permanent: bool,
     unavailable: bool,
-    slack: Loopback,
+    slack: FakeSlack,
     gateway: SlackGateway,
 ) -> None:
     slack.faults["chat.postMessage"].append(fault)
-    error = await refused(gateway)
-    assert (error.fate, error.permanent, error.away) == (outcome, permanent, unavailable)
+    error = await post_and_fail(gateway)
+    assert (error.outcome, error.permanent, error.is_outage) == (outcome, permanent, unavailable)
     # The gateway does not retry. The outbox dispatcher handles unknown outcomes.
-    assert len(slack.called("chat.postMessage")) == 1
+    assert len(slack.list_calls("chat.postMessage")) == 1
 
 
 async def test_connection_error_means_not_sent() -> None:
-    workspaces = Workspaces(f"http://127.0.0.1:{free_port()}/api", None, nowhere)
-    assert (await refused(SlackGateway(workspaces, RateLimiter()))).fate is DeliveryOutcome.NOT_SENT
+    workspaces = WorkspaceRegistry(f"http://127.0.0.1:{get_free_port()}/api", None, find_any_installation)
+    assert (await post_and_fail(SlackGateway(workspaces, RateLimiter()))).outcome is DeliveryOutcome.NOT_SENT
     await workspaces.close()
 
 
 async def test_missing_installation_is_a_permanent_error() -> None:
-    workspaces = Workspaces(f"http://127.0.0.1:{free_port()}/api", None)
-    assert (await refused(SlackGateway(workspaces, RateLimiter()))).permanent
+    workspaces = WorkspaceRegistry(f"http://127.0.0.1:{get_free_port()}/api", None)
+    assert (await post_and_fail(SlackGateway(workspaces, RateLimiter()))).permanent
 
 
-async def nowhere(team: str) -> Installation:
+async def find_any_installation(team: str) -> Installation:
     return Installation(team, BOT_TOKEN)
 
 
-async def test_not_in_channel_error_suggests_an_invitation(slack: Loopback, gateway: SlackGateway) -> None:
-    slack.inside = {"C0BOARD"}
-    error = await refused(gateway)
+async def test_not_in_channel_error_suggests_an_invitation(slack: FakeSlack, gateway: SlackGateway) -> None:
+    slack.bot_channels = {"C0BOARD"}
+    error = await post_and_fail(gateway)
     assert "/invite @Convenor" in str(error)
-    assert (error.permanent, error.hindrance) == (True, DeliveryFailure.SHUT_OUT)
-    await gateway.post(BOARD, view())
+    assert (error.permanent, error.failure) == (True, DeliveryFailure.NO_ACCESS)
+    await gateway.post(BOARD, make_content())
 
 
-async def test_notification_text_is_used_as_fallback(slack: Loopback, gateway: SlackGateway) -> None:
+async def test_notification_text_is_used_as_fallback(slack: FakeSlack, gateway: SlackGateway) -> None:
     push = Text("{question} Vote by {closes}.", question="Tea & <cake>?", closes=RelativeTime(AT))
-    await gateway.post(TEA, replace(view(), reader=UserLocale(now=AT), push=push))
+    await gateway.post(TEA, replace(make_content(), locale=UserLocale(now=AT), notification_text=push))
     assert slack.messages[0].text == "Tea &amp; &lt;cake&gt;? Vote by Tue 1 Dec, 09:00 UTC."
 
 
-async def test_thread_reply_is_broadcast_to_the_channel(slack: Loopback, gateway: SlackGateway) -> None:
-    card = await gateway.post(TEA, view())
-    content = replace(view("Passed.", nonce="n2"), answers=card)
+async def test_thread_reply_is_broadcast_to_the_channel(slack: FakeSlack, gateway: SlackGateway) -> None:
+    card = await gateway.post(TEA, make_content())
+    content = replace(make_content("Passed.", nonce="n2"), reply_to=card)
     posted = await gateway.post(TEA, content)
     first, reply = slack.messages
     assert (reply.thread, reply.in_channel) == (first.ts, True)
-    long = replace(content, blocks=tuple(Paragraph(verbatim("x" * 9000)) for _ in range(2)))
+    long = replace(content, blocks=tuple(Paragraph(verbatim_text("x" * 9000)) for _ in range(2)))
     assert await gateway.edit(posted, long) == posted
     assert len(slack.messages) == 2, "a thread reply cannot have continuation pages"
 
 
-async def test_reply_to_deleted_card_is_posted_in_the_channel(slack: Loopback, gateway: SlackGateway) -> None:
-    card = await gateway.post(TEA, view())
-    slack.faults["chat.postMessage"].append(Fault(error="cannot_reply_to_message"))
-    await gateway.post(TEA, replace(view("Passed.", nonce="n2"), answers=card))
+async def test_reply_to_deleted_card_is_posted_in_the_channel(
+    slack: FakeSlack, gateway: SlackGateway
+) -> None:
+    card = await gateway.post(TEA, make_content())
+    slack.faults["chat.postMessage"].append(InjectedFault(error="cannot_reply_to_message"))
+    await gateway.post(TEA, replace(make_content("Passed.", nonce="n2"), reply_to=card))
     assert [message.thread for message in slack.messages] == ["", ""]
 
 
-async def test_reply_to_card_in_thread_stays_in_that_thread(slack: Loopback, gateway: SlackGateway) -> None:
+async def test_reply_to_card_in_thread_stays_in_that_thread(slack: FakeSlack, gateway: SlackGateway) -> None:
     thread = replace(TEA, thread="1.5")
-    card = await gateway.post(thread, view())
-    await gateway.post(thread, replace(view("Passed.", nonce="n2"), answers=card))
+    card = await gateway.post(thread, make_content())
+    await gateway.post(thread, replace(make_content("Passed.", nonce="n2"), reply_to=card))
     assert [(message.thread, message.in_channel) for message in slack.messages] == [("1.5", True)] * 2
 
 
 # Rate limits
 
 
-async def test_rate_limit_blocks_only_its_channel(slack: Loopback, gateway: SlackGateway) -> None:
-    slack.faults["chat.postMessage"].append(Fault(429, "ratelimited", {"Retry-After": "3000"}))
-    assert (await refused(gateway)).retry_after == 3000
-    again = await refused(gateway)
+async def test_rate_limit_blocks_only_its_channel(slack: FakeSlack, gateway: SlackGateway) -> None:
+    slack.faults["chat.postMessage"].append(InjectedFault(429, "ratelimited", {"Retry-After": "3000"}))
+    assert (await post_and_fail(gateway)).retry_after == 3000
+    again = await post_and_fail(gateway)
     assert again.retry_after is not None
     assert 2000 < again.retry_after <= 3000
-    assert len(slack.called("chat.postMessage")) == 1, "Slack was called before Retry-After elapsed"
-    await gateway.post(BOARD, view())
+    assert len(slack.list_calls("chat.postMessage")) == 1, "Slack was called before Retry-After elapsed"
+    await gateway.post(BOARD, make_content())
 
 
-async def test_rate_limited_spelling_is_recognized(slack: Loopback, gateway: SlackGateway) -> None:
-    slack.faults["chat.postMessage"].append(Fault(200, "rate_limited"))
-    assert (await refused(gateway)).retry_after == 30
+async def test_rate_limited_spelling_is_recognized(slack: FakeSlack, gateway: SlackGateway) -> None:
+    slack.faults["chat.postMessage"].append(InjectedFault(200, "rate_limited"))
+    assert (await post_and_fail(gateway)).retry_after == 30
 
 
-async def test_http_429_without_body_is_a_rate_limit(slack: Loopback, gateway: SlackGateway) -> None:
-    slack.faults["chat.update"].append(Fault(429, headers={"Retry-After": "7"}))
-    ref = await gateway.post(TEA, view())
+async def test_http_429_without_body_is_a_rate_limit(slack: FakeSlack, gateway: SlackGateway) -> None:
+    slack.faults["chat.update"].append(InjectedFault(429, headers={"Retry-After": "7"}))
+    ref = await gateway.post(TEA, make_content())
     with pytest.raises(GatewayError) as caught:
-        await gateway.edit(ref, view())
+        await gateway.edit(ref, make_content())
     assert caught.value.retry_after == 7
-    assert caught.value.fate is DeliveryOutcome.NOT_SENT
+    assert caught.value.outcome is DeliveryOutcome.NOT_SENT
 
 
-async def test_message_interval_applies_per_channel(slack: Loopback, gateway: SlackGateway) -> None:
+async def test_message_interval_applies_per_channel(slack: FakeSlack, gateway: SlackGateway) -> None:
     limited = SlackGateway(gateway._workspaces, RateLimiter(3000.0))
-    ref = await limited.post(TEA, view())
-    early = await refused(limited)
+    ref = await limited.post(TEA, make_content())
+    early = await post_and_fail(limited)
     assert early.retry_after is not None
     assert 2000 < early.retry_after <= 3000
-    assert early.fate is DeliveryOutcome.NOT_SENT
-    await refused(limited, ChannelRef("slack", TEAM, "C0TEA", "1.5"))  # A thread shares its channel's limit.
-    await limited.post(BOARD, view())
-    await limited.edit(ref, view("Coffee?"))
+    assert early.outcome is DeliveryOutcome.NOT_SENT
+    await post_and_fail(
+        limited, ChannelRef("slack", TEAM, "C0TEA", "1.5")
+    )  # A thread shares its channel's limit.
+    await limited.post(BOARD, make_content())
+    await limited.edit(ref, make_content("Coffee?"))
 
 
 def test_rate_limiter_keeps_the_longest_block() -> None:
     limiter = RateLimiter(0.0)
-    limiter.taken("a")
-    assert limiter.wait("a") == 0
-    limiter.taken("a", 3000)
-    limiter.taken("a")
-    assert 2000 < limiter.wait("a") <= 3000
-    assert limiter.wait("b") == 0
+    limiter.block("a")
+    assert limiter.get_delay("a") == 0
+    limiter.block("a", 3000)
+    limiter.block("a")
+    assert 2000 < limiter.get_delay("a") <= 3000
+    assert limiter.get_delay("b") == 0
     for number in range(10_000):
-        limiter.taken(str(number))
-    assert limiter.wait("a") > 2000
+        limiter.block(str(number))
+    assert limiter.get_delay("a") > 2000
 
 
 # Search, charts and user groups
 
 
-async def test_message_search_is_unsupported(slack: Loopback, gateway: SlackGateway) -> None:
+async def test_message_search_is_unsupported(slack: FakeSlack, gateway: SlackGateway) -> None:
     with pytest.raises(SearchUnsupportedError):
         await gateway.find(TEA, "n1", AT)
     with pytest.raises(SearchUnsupportedError):
         await gateway.find(ChannelRef.private(ANA), "n1", AT)
 
 
-async def test_rejected_chart_falls_back_to_text(slack: Loopback, gateway: SlackGateway) -> None:
+async def test_rejected_chart_falls_back_to_text(slack: FakeSlack, gateway: SlackGateway) -> None:
     rows = ((Text("Government"), (3, 1, 0)), (Text("Youth of the whole wide world"), (2, 0, 0)))
     votes = Breakdown((Text("yes"), Text("no"), Text("abstained")), rows)
-    content = replace(view(), blocks=(StatusLine(Text("Passed."), Text("5 yes, 1 no."), Tone.DONE), votes))
+    content = replace(
+        make_content(), blocks=(StatusLine(Text("Passed."), Text("5 yes, 1 no."), Tone.SUCCESS), votes)
+    )
     await gateway.post(TEA, content)
     state, chart = slack.messages[-1].blocks
     assert state["text"]["text"] == "✓ *Passed.* 5 yes, 1 no."
     assert [series["name"] for series in chart["chart"]["series"]] == ["yes", "no"], "nobody abstained"
-    slack.faults["chat.postMessage"].append(Fault(200, error="invalid_blocks"))
+    slack.faults["chat.postMessage"].append(InjectedFault(200, error="invalid_blocks"))
     for _ in range(2):  # The chart is not tried again after the first rejection.
         await gateway.post(TEA, content)
-        assert "Government: 3 yes, 1 no" in slack.messages[-1].words
-    assert len(slack.called("chat.postMessage")) == 4
+        assert "Government: 3 yes, 1 no" in slack.messages[-1].block_text
+    assert len(slack.list_calls("chat.postMessage")) == 4
 
 
-@contract.needed
-async def test_user_groups_are_updated_and_mentioned(slack: Loopback, gateway: SlackGateway) -> None:
+@contract.requires_contracts
+async def test_user_groups_are_updated_and_mentioned(slack: FakeSlack, gateway: SlackGateway) -> None:
     slack.user_groups["S1"] = {"id": "S1", "users": ["U0BEN"]}
-    group, content = ChannelRef("slack", TEAM, "&S1"), replace(view(), bearers=(ANA,))
+    group, content = ChannelRef("slack", TEAM, "&S1"), replace(make_content(), role_holders=(ANA,))
     with pytest.raises(GatewayError) as caught:
         await gateway.post(group, content)
-    assert caught.value.hindrance is DeliveryFailure.SHUT_OUT
-    slack.granted.add("usergroups:write")
+    assert caught.value.failure is DeliveryFailure.NO_ACCESS
+    slack.granted_scopes.add("usergroups:write")
     turn = await gateway.post(group, content)
     assert slack.user_groups["S1"]["users"] == ["U0ANA"]
-    await gateway.edit(turn, view())
+    await gateway.edit(turn, make_content())
     assert slack.user_groups["S1"]["users"] == ["U0ANA"], "Slack forbids empty user groups"
-    card = await gateway.post(TEA, replace(view(), rings=("S1",)))
+    card = await gateway.post(TEA, replace(make_content(), notified_role_ids=("S1",)))
     (message,) = slack.messages
-    assert "<!subteam^S1>" in message.words
-    await gateway.edit(card, view())
-    assert "<!subteam^S1>" not in message.words
+    assert "<!subteam^S1>" in message.block_text
+    await gateway.edit(card, make_content())
+    assert "<!subteam^S1>" not in message.block_text

@@ -6,10 +6,16 @@ from typing import Any
 
 import pytest
 
-from adapters.slack.modals import Origin, answer_view, errors, form_view, values_of
+from adapters.slack.modals import (
+    ModalOrigin,
+    format_input_errors,
+    parse_view_state,
+    render_form_modal,
+    render_reply_modal,
+)
 from bot.blocks import Paragraph, Quote
 from bot.errors import FieldError
-from bot.i18n import Text, verbatim
+from bot.i18n import Text, verbatim_text
 from bot.models.interactions import FieldType, Form, FormField, Suggestion, UserLocale
 from tests.adapters import sample_forms
 from tests.adapters.slack import contract
@@ -17,14 +23,14 @@ from tests.adapters.slack import contract
 EN = UserLocale("en", "Europe/Paris")
 
 
-def asked(form: Form, *, plainly: bool = False) -> dict[str, Any]:
-    view = form_view(form, Origin("slack:T1/C1", draft="d1"), plainly=plainly)
-    if contract.FOLDER.is_dir():
-        assert contract.view_faults(view) == []
+def render_checked(form: Form, *, users_as_text: bool = False) -> dict[str, Any]:
+    view = render_form_modal(form, ModalOrigin("slack:T1/C1", draft="d1"), users_as_text=users_as_text)
+    if contract.CONTRACTS_DIR.is_dir():
+        assert contract.list_view_errors(view) == []
     return view
 
 
-def elements(view: dict[str, Any]) -> dict[str, dict[str, Any]]:
+def get_elements(view: dict[str, Any]) -> dict[str, dict[str, Any]]:
     return {
         block["block_id"]: {name: value for name, value in block["element"].items() if name != "action_id"}
         for block in view["blocks"]
@@ -33,7 +39,7 @@ def elements(view: dict[str, Any]) -> dict[str, dict[str, Any]]:
 
 
 def test_modal_has_title_question_labels_and_submit_button() -> None:
-    texts, choices = map(asked, sample_forms.forms("slack"))
+    texts, choices = map(render_checked, sample_forms.make_sample_forms("slack"))
     assert (texts["title"]["text"], texts["submit"]["text"]) == ("New poll", "Post poll")
     question, answers, *_ = texts["blocks"]
     assert (question["label"]["text"], question["hint"]["text"]) == ("Question", "In a few words.")
@@ -43,19 +49,19 @@ def test_modal_has_title_question_labels_and_submit_button() -> None:
 
 
 def test_truncated_option_labels_are_numbered() -> None:
-    choices = tuple(Suggestion(end, verbatim(f"{'The long way round ' * 5}{end}")) for end in "AB")
+    choices = tuple(Suggestion(end, verbatim_text(f"{'The long way round ' * 5}{end}")) for end in "AB")
     form = Form(
         "poll vote",
         Text("Vote"),
-        (FormField("choice", Text("Answers"), FieldType.TICKS, choices=choices),),
+        (FormField("choice", Text("Answers"), FieldType.CHECKBOXES, choices=choices),),
         "d",
     )
-    first, second = elements(asked(form))["choice"]["options"]
+    first, second = get_elements(render_checked(form))["choice"]["options"]
     assert (first["text"]["text"][:5], second["text"]["text"][:5]) == ("1. Th", "2. Th")
 
 
 def test_each_field_type_has_a_prefilled_element() -> None:
-    texts, choices = (elements(asked(form)) for form in sample_forms.forms("slack"))
+    texts, choices = (get_elements(render_checked(form)) for form in sample_forms.make_sample_forms("slack"))
     assert texts == {
         "question": {
             "type": "plain_text_input",
@@ -69,7 +75,7 @@ def test_each_field_type_has_a_prefilled_element() -> None:
             "max_length": 3000,
             "initial_value": "Yes\nNo",
         },
-        "closes": {"type": "datetimepicker", "initial_date_time": int(sample_forms.AT.timestamp())},
+        "closes": {"type": "datetimepicker", "initial_date_time": int(sample_forms.SAMPLE_TIME.timestamp())},
         "until": {"type": "datepicker", "initial_date": "2026-12-05"},
         "who": {"type": "users_select", "initial_user": "111"},
     }
@@ -85,37 +91,40 @@ def test_each_field_type_has_a_prefilled_element() -> None:
 
 
 def test_user_selects_fall_back_to_text_inputs() -> None:
-    for form in (*sample_forms.forms("discord"), *sample_forms.forms("slack")):
-        inputs = elements(asked(form, plainly=True))
+    for form in (*sample_forms.make_sample_forms("discord"), *sample_forms.make_sample_forms("slack")):
+        inputs = get_elements(render_checked(form, users_as_text=True))
         user_inputs = {name: element for name, element in inputs.items() if name in ("who", "guests")}
         assert [element["initial_value"] for element in user_inputs.values()] in (["@ana"], ["@ana, @ben"])
 
 
 def test_option_can_have_a_description() -> None:
     choice = Suggestion("consent", Text("Consent"), Text("It passes unless somebody objects."))
-    field = FormField("rules", Text("Rules"), FieldType.MENU, choices=(choice,))
-    (element,) = elements(asked(Form("tea", Text("Rules"), (field,), "d1"))).values()
+    field = FormField("rules", Text("Rules"), FieldType.SELECT, choices=(choice,))
+    (element,) = get_elements(render_checked(Form("tea", Text("Rules"), (field,), "d1"))).values()
     assert element["options"][0]["description"]["text"] == "It passes unless somebody objects."
 
 
 def test_field_error_is_shown_below_its_input_on_opening() -> None:
     error = Text("Too odd.")
-    field = FormField("text", Text("Text"), value="x", fault=error)
+    field = FormField("text", Text("Text"), value="x", error=error)
     form = Form(
         "tea",
         Text("Tea"),
         (field,),
         "d1",
-        faults=(FieldError("text", error), FieldError("", Text("Not now."))),
+        field_errors=(FieldError("text", error), FieldError("", Text("Not now."))),
     )
-    above, _, below = asked(form)["blocks"]
+    above, _, below = render_checked(form)["blocks"]
     assert (above["text"]["text"], below["elements"][0]["text"]) == ("Not now.", "Too odd.")
 
 
 def test_overlong_value_stays_in_the_draft() -> None:
-    fields = (FormField("text", Text("Text"), value="x" * 3500, most=4000), FormField("who", Text("Who?")))
-    view = asked(Form("tea", Text("Tea"), fields, "d1"))
-    assert list(elements(view)) == ["who"]
+    fields = (
+        FormField("text", Text("Text"), value="x" * 3500, max_length=4000),
+        FormField("who", Text("Who?")),
+    )
+    view = render_checked(Form("tea", Text("Tea"), fields, "d1"))
+    assert list(get_elements(view)) == ["who"]
     assert "3,500 characters" in view["blocks"][0]["text"]["text"]
 
 
@@ -124,12 +133,12 @@ def test_view_state_is_parsed_to_command_text() -> None:
         "text": {"type": "plain_text_input", "value": "Tea?"},
         "best": {"type": "radio_buttons", "selected_option": {"value": "tue"}},
         "days": {"type": "checkboxes", "selected_options": [{"value": "mon"}, {"value": "wed"}]},
-        "closes": {"type": "datetimepicker", "selected_date_time": int(sample_forms.AT.timestamp())},
+        "closes": {"type": "datetimepicker", "selected_date_time": int(sample_forms.SAMPLE_TIME.timestamp())},
         "until": {"type": "datepicker", "selected_date": "2026-12-05"},
         "who": {"type": "users_select", "selected_user": "U1"},
         "guests": {"type": "multi_users_select", "selected_users": ["U1", "U2"]},
     }
-    assert values_of({name: {"value": element} for name, element in state.items()}) == {
+    assert parse_view_state({name: {"value": element} for name, element in state.items()}) == {
         "text": "Tea?",
         "best": "tue",
         "days": "mon | wed",
@@ -139,7 +148,7 @@ def test_view_state_is_parsed_to_command_text() -> None:
         "guests": "<@U1> | <@U2>",
     }
     empty = {name: {"value": dict.fromkeys(element)} for name, element in state.items()}
-    assert set(values_of(empty).values()) == {""}
+    assert set(parse_view_state(empty).values()) == {""}
 
 
 def test_errors_without_an_input_go_below_the_last_one() -> None:
@@ -148,35 +157,37 @@ def test_errors_without_an_input_go_below_the_last_one() -> None:
         FieldError("region", Text("is odd.")),
         FieldError("", Text("No.")),
     )
-    assert errors(field_errors, ["who", "stakeholder"], EN) == {
+    assert format_input_errors(field_errors, ["who", "stakeholder"], EN) == {
         "who": "Who is that?",
         "stakeholder": "region: is odd. No.",
     }
     part_errors = (FieldError("choice", Text("Twice.")), FieldError("secret", Text("Not here.")))
-    assert errors(part_errors, ["choice 1", "choice 2", "+binding+secret"], EN) == {
+    assert format_input_errors(part_errors, ["choice 1", "choice 2", "+binding+secret"], EN) == {
         "choice 1": "Twice.",
         "+binding+secret": "Not here.",
     }
 
 
 def test_origin_round_trips_through_metadata() -> None:
-    origin = Origin("slack:T1/C1", "https://hooks.slack.com/1", "d1", "member add", home=True)
-    assert Origin.unpacked(origin.packed()) == origin
-    assert Origin.unpacked(Origin("slack:T1/C1", "x" * 4000).packed()) == Origin("slack:T1/C1")
+    origin = ModalOrigin("slack:T1/C1", "https://hooks.slack.com/1", "d1", "member add", home=True)
+    assert ModalOrigin.from_metadata(origin.to_metadata()) == origin
+    assert ModalOrigin.from_metadata(ModalOrigin("slack:T1/C1", "x" * 4000).to_metadata()) == ModalOrigin(
+        "slack:T1/C1"
+    )
     for forged in ("", "[]", '{"odd": 1}', "null"):
         with pytest.raises(ValueError, match="not an origin"):
-            Origin.unpacked(forged)
+            ModalOrigin.from_metadata(forged)
 
 
 def test_reply_modal_has_no_submit_button() -> None:
-    view = answer_view((Paragraph(Text("Done.")),), EN, Origin(""))
+    view = render_reply_modal((Paragraph(Text("Done.")),), EN, ModalOrigin(""))
     assert "submit" not in view
-    if contract.FOLDER.is_dir():
-        assert contract.view_faults(view) == []
+    if contract.CONTRACTS_DIR.is_dir():
+        assert contract.list_view_errors(view) == []
 
 
 def test_copyable_text_is_shown_in_an_input() -> None:
     text = Text("P-1, 8 December. The group adopted: “Tea & cake?”")
-    view = answer_view((Quote(text, copied=True),), EN, Origin("slack:T1/C1"), Text("P-1"))
-    assert contract.view_faults(view) == [] if contract.FOLDER.is_dir() else True
-    assert elements(view)["copy0"]["initial_value"] == "P-1, 8 December. The group adopted: “Tea & cake?”"
+    view = render_reply_modal((Quote(text, is_copyable=True),), EN, ModalOrigin("slack:T1/C1"), Text("P-1"))
+    assert contract.list_view_errors(view) == [] if contract.CONTRACTS_DIR.is_dir() else True
+    assert get_elements(view)["copy0"]["initial_value"] == "P-1, 8 December. The group adopted: “Tea & cake?”"

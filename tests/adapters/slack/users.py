@@ -15,35 +15,35 @@ from urllib.parse import urlencode
 
 from aiohttp import ClientSession
 
-from tests.adapters.slack.fake_server import APP, TEAM, Json, Loopback, Message
+from tests.adapters.slack.fake_server import APP, TEAM, FakeMessage, FakeSlack, Json
 from tests.support.harness import START
 
-SECRET = "shhh"
+SIGNING_SECRET = "shhh"
 CHANNEL = "C0TEA"
-HOME = "V0HOME"
-VIEW = ("id", "hash", "type", "callback_id", "private_metadata", "blocks", "title")
+HOME_VIEW = "V0HOME"
+VIEW_KEYS = ("id", "hash", "type", "callback_id", "private_metadata", "blocks", "title")
 """The keys of a view that Slack includes in payloads."""
 Deliver = Callable[[str, Json], Awaitable[Json]]
 """A function that sends a payload of a given envelope type and returns its acknowledgement."""
 
 
-def by_socket(slack: Loopback) -> Deliver:
+def make_socket_transport(slack: FakeSlack) -> Deliver:
     async def deliver(kind: str, payload: Json) -> Json:
-        return await slack.send(kind, payload, accepts_response_payload=kind != "events_api")
+        return await slack.send_envelope(kind, payload, accepts_response_payload=kind != "events_api")
 
     return deliver
 
 
-def by_http(url: str) -> Deliver:
+def make_http_transport(url: str) -> Deliver:
     async def deliver(kind: str, payload: Json) -> Json:
-        status, text = await post(url, *body_of(kind, payload))
+        status, text = await post_request(url, *encode_body(kind, payload))
         assert status == 200, (status, text)
         return dict(json.loads(text)) if text.startswith("{") else {}
 
     return deliver
 
 
-def body_of(kind: str, payload: Json) -> tuple[bytes, str]:
+def encode_body(kind: str, payload: Json) -> tuple[bytes, str]:
     """Return the HTTP body and content type that Slack uses for a payload."""
     if kind == "events_api":
         return json.dumps(payload).encode(), "application/json"
@@ -51,14 +51,21 @@ def body_of(kind: str, payload: Json) -> tuple[bytes, str]:
     return urlencode(form).encode(), "application/x-www-form-urlencoded"
 
 
-def signed(body: bytes, *, secret: str = SECRET, stamp: str = "") -> dict[str, str]:
-    stamp = stamp or str(int(time.time()))  # noqa: TID251 - Slack's clock is the real one
-    digest = hmac.new(secret.encode(), f"v0:{stamp}:".encode() + body, hashlib.sha256).hexdigest()
-    return {"X-Slack-Request-Timestamp": stamp, "X-Slack-Signature": f"v0={digest}"}
+def make_signature_headers(
+    body: bytes, *, secret: str = SIGNING_SECRET, timestamp: str = ""
+) -> dict[str, str]:
+    timestamp = timestamp or str(int(time.time()))  # noqa: TID251 - Slack's clock is the real one
+    digest = hmac.new(secret.encode(), f"v0:{timestamp}:".encode() + body, hashlib.sha256).hexdigest()
+    return {"X-Slack-Request-Timestamp": timestamp, "X-Slack-Signature": f"v0={digest}"}
 
 
-async def post(url: str, body: bytes, kind: str, headers: Mapping[str, str] | None = None) -> tuple[int, str]:
-    all_headers = {"Content-Type": kind, **(signed(body) if headers is None else headers)}
+async def post_request(
+    url: str, body: bytes, content_type: str, headers: Mapping[str, str] | None = None
+) -> tuple[int, str]:
+    all_headers = {
+        "Content-Type": content_type,
+        **(make_signature_headers(body) if headers is None else headers),
+    }
     async with (
         ClientSession() as session,
         session.post(url, data=BytesIO(body), headers=all_headers) as response,
@@ -67,25 +74,25 @@ async def post(url: str, body: bytes, kind: str, headers: Mapping[str, str] | No
 
 
 @dataclass(slots=True)
-class Member:
+class SlackUser:
     """A user in the fake workspace."""
 
-    slack: Loopback
+    slack: FakeSlack
     deliver: Deliver
     id: str
     name: str
 
     @property
-    def _user(self) -> Json:
+    def _user_object(self) -> Json:
         return {"id": self.id, "username": self.name, "name": self.name, "team_id": TEAM}
 
-    def _base(self, channel: str = "") -> Json:
+    def _make_base_payload(self, channel: str = "") -> Json:
         """Build the common payload fields, with a response URL if a channel is given."""
-        trigger = self.slack.trigger(self.id)
-        response_url = {"response_url": self.slack.response_url(channel, trigger)} if channel else {}
+        trigger = self.slack.make_trigger_id(self.id)
+        response_url = {"response_url": self.slack.make_response_url(channel, trigger)} if channel else {}
         return {
             "team": {"id": TEAM, "domain": "loop"},
-            "user": self._user,
+            "user": self._user_object,
             "api_app_id": APP,
             "token": "verification",
             "trigger_id": trigger,
@@ -94,57 +101,57 @@ class Member:
             **response_url,
         }
 
-    def typed(self, text: str, channel: str = CHANNEL, command: str = "/wg") -> Json:
-        trigger = self.slack.trigger(self.id)
+    def make_command_payload(self, text: str, channel: str = CHANNEL, command: str = "/wg") -> Json:
+        trigger = self.slack.make_trigger_id(self.id)
         return {
             "token": "verification",
             "team_id": TEAM,
             "team_domain": "loop",
             "channel_id": channel,
-            "channel_name": self.slack.name_of(channel),
+            "channel_name": self.slack.get_channel_name(channel),
             "user_id": self.id,
             "user_name": self.name,
             "command": command,
             "text": text,
             "api_app_id": APP,
             "is_enterprise_install": "false",
-            "response_url": self.slack.response_url(channel, trigger),
+            "response_url": self.slack.make_response_url(channel, trigger),
             "trigger_id": trigger,
         }
 
-    async def asks(self, kind: str, payload: Json) -> Message:
+    async def send_for_reply(self, kind: str, payload: Json) -> FakeMessage:
         """Send a payload and return the reply to it, ignoring any other messages."""
-        request = self.slack.request_of(payload)
+        request = self.slack.get_request_id(payload)
 
-        def list_replies() -> list[Message]:
+        def list_replies() -> list[FakeMessage]:
             """Include replies without a request id, which answer mentions, but not channel posts."""
             return [
                 message
-                for message in self.heard()
-                if message.answers == request or not (message.answers or message.unasked)
+                for message in self.list_private_messages()
+                if message.request_id == request or not (message.request_id or message.is_channel_post)
             ]
 
         before = len(list_replies())
-        await self.sends(kind, payload)
-        messages = await self.slack.until(
+        await self.send_payload(kind, payload)
+        messages = await self.slack.wait_until(
             lambda: list_replies()[before:], f"an answer to {self.name}: {payload}"
         )
-        message: Message = messages[0]
+        message: FakeMessage = messages[0]
         return message
 
-    async def asks_for_modal(self, kind: str, payload: Json) -> Json:
+    async def send_for_modal(self, kind: str, payload: Json) -> Json:
         """Send a payload and return the modal that it opens or updates."""
-        request = self.slack.request_of(payload)
+        request = self.slack.get_request_id(payload)
 
         def get_views() -> dict[str, Json]:
             return {view["hash"]: view for view in self.slack.views.values() if view["request"] == request}
 
         before = get_views()
-        await self.sends(kind, payload)
-        opened = await self.slack.until(lambda: get_views().keys() - before, f"a modal after {payload}")
+        await self.send_payload(kind, payload)
+        opened = await self.slack.wait_until(lambda: get_views().keys() - before, f"a modal after {payload}")
         return get_views()[opened.pop()]
 
-    async def sends(self, kind: str, payload: Json) -> None:
+    async def send_payload(self, kind: str, payload: Json) -> None:
         """Send a payload and apply its acknowledgement as Slack would.
 
         A slash command's acknowledgement may contain the reply. A view submission's may contain the
@@ -152,33 +159,35 @@ class Member:
         """
         response = await self.deliver(kind, payload)
         if response and kind == "slash_commands":
-            await self.slack.shows(payload, response)
+            await self.slack.record_ack_reply(payload, response)
         elif response:
             assert "Working on it" in str(response), response
             self.slack.views[payload["view"]["id"]] |= response["view"]
 
-    async def types(self, text: str, channel: str = CHANNEL) -> Message:
+    async def run_command(self, text: str, channel: str = CHANNEL) -> FakeMessage:
         """Run `/wg …` and return the reply."""
-        return await self.asks("slash_commands", self.typed(text, channel))
+        return await self.send_for_reply("slash_commands", self.make_command_payload(text, channel))
 
-    async def opens(self, text: str, channel: str = CHANNEL) -> Json:
+    async def open_modal(self, text: str, channel: str = CHANNEL) -> Json:
         """Run `/wg …` and return the modal that it opens."""
-        return await self.asks_for_modal("slash_commands", self.typed(text, channel))
+        return await self.send_for_modal("slash_commands", self.make_command_payload(text, channel))
 
-    def heard(self) -> list[Message]:
+    def list_private_messages(self) -> list[FakeMessage]:
         """List the ephemeral and direct messages that this user has received."""
-        return [message for message in self.slack.messages if self.id in (message.whom, message.channel[1:])]
+        return [
+            message for message in self.slack.messages if self.id in (message.visible_to, message.channel[1:])
+        ]
 
-    def pressed(self, message: Message, button: Json, *, at: str = "") -> Json:
+    def make_click_payload(self, message: FakeMessage, button: Json, *, action_ts: str = "") -> Json:
         action = {
             "type": "button",
             "action_id": button["action_id"],
             "text": button["text"],
             "value": button["value"],
         }
-        return self._acted(message, action, at)
+        return self._make_action_payload(message, action, action_ts)
 
-    def picked(self, message: Message, label: str, *, at: str = "") -> Json:
+    def make_select_payload(self, message: FakeMessage, label: str, *, action_ts: str = "") -> Json:
         """Build the payload for selecting the menu option with this label."""
         select, option = next(
             (menu, option)
@@ -192,92 +201,103 @@ class Member:
             "placeholder": select["placeholder"],
             "selected_option": option,
         }
-        return self._acted(message, action, at)
+        return self._make_action_payload(message, action, action_ts)
 
-    def _acted(self, message: Message, did: Json, at: str) -> Json:
-        actions = [{"block_id": "b", "action_ts": at or self.slack.new("1796115600."), **did}]
+    def _make_action_payload(self, message: FakeMessage, action: Json, action_ts: str) -> Json:
+        actions = [{"block_id": "b", "action_ts": action_ts or self.slack.make_id("1796115600."), **action}]
         view = (
-            {"id": HOME, "type": "home"} if message.channel == HOME else self.slack.views.get(message.channel)
+            {"id": HOME_VIEW, "type": "home"}
+            if message.channel == HOME_VIEW
+            else self.slack.views.get(message.channel)
         )
         if view is not None:
             return {
-                **self._base(),
+                **self._make_base_payload(),
                 "type": "block_actions",
                 "actions": actions,
                 "container": {"type": "view", "view_id": view["id"]},
-                "view": {key: view[key] for key in VIEW if key in view} | {"team_id": TEAM},
+                "view": {key: view[key] for key in VIEW_KEYS if key in view} | {"team_id": TEAM},
             }
         return {
-            **self._base(message.channel),
+            **self._make_base_payload(message.channel),
             "type": "block_actions",
             "actions": actions,
             "container": {
                 "type": "message",
                 "message_ts": message.ts,
                 "channel_id": message.channel,
-                "is_ephemeral": bool(message.whom),
+                "is_ephemeral": bool(message.visible_to),
             },
-            "channel": {"id": message.channel, "name": self.slack.name_of(message.channel)},
+            "channel": {"id": message.channel, "name": self.slack.get_channel_name(message.channel)},
             "message": {"type": "message", "ts": message.ts, "text": message.text, "user": "U0CONVENOR"},
         }
 
-    async def presses(self, label: str, message: Message) -> Message:
-        return await self.asks("interactive", self.pressed(message, button(message.buttons, label)))
+    async def click_button(self, label: str, message: FakeMessage) -> FakeMessage:
+        return await self.send_for_reply(
+            "interactive", self.make_click_payload(message, get_button(message.buttons, label))
+        )
 
-    async def picks(self, label: str, message: Message) -> Message:
-        return await self.asks("interactive", self.picked(message, label))
+    async def select_option(self, label: str, message: FakeMessage) -> FakeMessage:
+        return await self.send_for_reply("interactive", self.make_select_payload(message, label))
 
-    async def presses_for_modal(self, label: str, message: Message) -> Json:
-        return await self.asks_for_modal("interactive", self.pressed(message, button(message.buttons, label)))
+    async def click_for_modal(self, label: str, message: FakeMessage) -> Json:
+        return await self.send_for_modal(
+            "interactive", self.make_click_payload(message, get_button(message.buttons, label))
+        )
 
-    def filled(self, view: Json, given: Mapping[str, str]) -> Json:
+    def make_submission_payload(self, view: Json, inputs: Mapping[str, str]) -> Json:
         values: dict[str, Json] = {}
         for block in view["blocks"]:
             if block["type"] == "input":
                 element = block["element"]
                 values[block["block_id"]] = {
-                    element["action_id"]: _state(element, given.get(block["block_id"]))
+                    element["action_id"]: _make_element_state(element, inputs.get(block["block_id"]))
                 }
-        unknown = set(given) - set(values)
+        unknown = set(inputs) - set(values)
         assert not unknown, f"the form does not ask for {unknown}"
         return {
-            **self._base(),
+            **self._make_base_payload(),
             "type": "view_submission",
             "response_urls": [],
-            "view": {key: view[key] for key in VIEW} | {"state": {"values": values}, "team_id": TEAM},
+            "view": {key: view[key] for key in VIEW_KEYS} | {"state": {"values": values}, "team_id": TEAM},
         }
 
-    async def fills(self, view: Json, given: Mapping[str, str]) -> Json:
+    async def submit_for_ack(self, view: Json, inputs: Mapping[str, str]) -> Json:
         """Submit a modal and return the acknowledgement. An empty one closes the modal."""
-        return await self.deliver("interactive", self.filled(view, given))
+        return await self.deliver("interactive", self.make_submission_payload(view, inputs))
 
-    async def submits(self, view: Json, given: Mapping[str, str]) -> Message:
+    async def submit_modal(self, view: Json, inputs: Mapping[str, str]) -> FakeMessage:
         """Submit a valid modal and return the reply."""
-        return await self.asks("interactive", self.filled(view, given))
+        return await self.send_for_reply("interactive", self.make_submission_payload(view, inputs))
 
-    async def uses(self, callback: str, message: Message | None = None) -> Json:
+    async def use_shortcut(self, callback_id: str, message: FakeMessage | None = None) -> Json:
         """Use a global or message shortcut and return the modal that it opens."""
-        return await self.asks_for_modal("interactive", self.shortcut(callback, message))
+        return await self.send_for_modal("interactive", self.make_shortcut_payload(callback_id, message))
 
-    def shortcut(self, callback: str, message: Message | None = None) -> Json:
+    def make_shortcut_payload(self, callback_id: str, message: FakeMessage | None = None) -> Json:
         channel = message.channel if message is not None else ""
-        payload = {**self._base(channel), "type": "shortcut", "callback_id": callback, "action_ts": "1.1"}
+        payload = {
+            **self._make_base_payload(channel),
+            "type": "shortcut",
+            "callback_id": callback_id,
+            "action_ts": "1.1",
+        }
         if message is not None:
             payload |= {
                 "type": "message_action",
                 "message_ts": message.ts,
-                "channel": {"id": message.channel, "name": self.slack.name_of(message.channel)},
+                "channel": {"id": message.channel, "name": self.slack.get_channel_name(message.channel)},
                 "message": {"type": "message", "user": self.id, "ts": message.ts, "text": message.text},
             }
         return payload
 
-    def event(self, **event: Any) -> Json:
+    def make_event_payload(self, **event: Any) -> Json:
         return {
             "token": "verification",
             "team_id": TEAM,
             "api_app_id": APP,
             "type": "event_callback",
-            "event_id": self.slack.new("Ev"),
+            "event_id": self.slack.make_id("Ev"),
             "event_time": int(time.time()),  # noqa: TID251 - Slack's clock is the real one
             "authorizations": [
                 {
@@ -291,52 +311,52 @@ class Member:
             "event": {"user": self.id, "event_ts": "1796115600.000001", **event},
         }
 
-    async def mentions(self, text: str, channel: str = CHANNEL, thread: str = "") -> Message:
+    async def mention_bot(self, text: str, channel: str = CHANNEL, thread: str = "") -> FakeMessage:
         extra = {"thread_ts": thread} if thread else {}
-        event = self.event(
+        event = self.make_event_payload(
             type="app_mention", text=f"<@U0CONVENOR> {text}", channel=channel, ts="1796115600.9", **extra
         )
-        return await self.asks("events_api", event)
+        return await self.send_for_reply("events_api", event)
 
-    async def looks_at_home(self) -> Json:
+    async def open_home_tab(self) -> Json:
         await self.deliver(
-            "events_api", self.event(type="app_home_opened", tab="home", channel=f"D{self.id}")
+            "events_api", self.make_event_payload(type="app_home_opened", tab="home", channel=f"D{self.id}")
         )
-        home: Json = await self.slack.until(lambda: self.slack.homes.get(self.id), "the Home tab")
+        home: Json = await self.slack.wait_until(lambda: self.slack.home_tabs.get(self.id), "the Home tab")
         return home
 
-    async def page(self) -> Message:
+    async def open_home_as_message(self) -> FakeMessage:
         """Open the Home tab and return it as a message whose buttons can be clicked."""
-        home = await self.looks_at_home()
-        self.slack.homes.clear()
-        return Message(HOME, "", "", home["blocks"], whom=self.id)
+        home = await self.open_home_tab()
+        self.slack.home_tabs.clear()
+        return FakeMessage(HOME_VIEW, "", "", home["blocks"], visible_to=self.id)
 
 
-def button(buttons: list[Json], label: str) -> Json:
+def get_button(buttons: list[Json], label: str) -> Json:
     for button in buttons:
         if button["text"]["text"] == label:
             return button
     raise AssertionError(f"no button {label!r} among {[button['text']['text'] for button in buttons]}")
 
 
-def picked_date(days: int) -> str:
+def make_picker_value(days: int) -> str:
     """Return a datetime picker's value for a number of days after the test's start time."""
     return str(int((START + timedelta(days=days)).timestamp()))
 
 
-def _state(element: Json, given: str | None) -> Json:
+def _make_element_state(element: Json, text: str | None) -> Json:
     """Build an element's submitted state from text (values separated by `|`), or from its initial value."""
     options = {option["value"]: option for option in element.get("options", ())}
-    values = [value.strip() for value in given.split("|")] if given else []
-    values = [given] if given and given in options else values  # A user group mention contains a bar itself.
-    chosen: object = given or None
+    values = [value.strip() for value in text.split("|")] if text else []
+    values = [text] if text and text in options else values  # A user group mention contains a bar itself.
+    chosen: object = text or None
     match element["type"]:
         case "static_select" | "radio_buttons":
-            name, chosen = "option", options[given] if given else None
+            name, chosen = "option", options[text] if text else None
         case "multi_static_select" | "checkboxes":
             name, chosen = "options", [options[value] for value in values]
         case "datetimepicker":
-            name, chosen = "date_time", int(given) if given else None
+            name, chosen = "date_time", int(text) if text else None
         case "datepicker":
             name = "date"
         case "conversations_select":
@@ -348,15 +368,15 @@ def _state(element: Json, given: str | None) -> Json:
         case _:
             return {
                 "type": element["type"],
-                "value": element.get("initial_value") if given is None else chosen,
+                "value": element.get("initial_value") if text is None else chosen,
             }
-    chosen = element.get(f"initial_{name}", chosen) if given is None else chosen
+    chosen = element.get(f"initial_{name}", chosen) if text is None else chosen
     return {"type": element["type"], f"selected_{name}": chosen}
 
 
-def user_group(slack: Loopback, handle: str, *people: Member, deleted: bool = False) -> None:
+def set_user_group(slack: FakeSlack, handle: str, *users: SlackUser, deleted: bool = False) -> None:
     """Create or replace a user group, and grant the scope to read it."""
-    slack.granted.add("usergroups:read")
+    slack.granted_scopes.add("usergroups:read")
     group_id = f"S0{handle.upper()}"
     slack.user_groups[group_id] = {
         "id": group_id,
@@ -374,15 +394,15 @@ def user_group(slack: Loopback, handle: str, *people: Member, deleted: bool = Fa
         "updated_by": "U0ANA",
         "deleted_by": None,
         "prefs": {"channels": [], "groups": []},
-        "user_count": str(len(people)),
-        "users": [user.id for user in people],
+        "user_count": str(len(users)),
+        "users": [user.id for user in users],
     }
 
 
-def member(slack: Loopback, deliver: Deliver, name: str, **more: Any) -> Member:
+def add_slack_user(slack: FakeSlack, deliver: Deliver, name: str, **extra: Any) -> SlackUser:
     """Add a user to the fake workspace."""
     user = f"U0{name.upper()}"
-    slack.people[user] = {
+    slack.users[user] = {
         "id": user,
         "team_id": TEAM,
         "name": name,
@@ -390,6 +410,6 @@ def member(slack: Loopback, deliver: Deliver, name: str, **more: Any) -> Member:
         "locale": "en-GB",
         "is_admin": False,
         "profile": {"display_name": name.title(), "real_name": name.title()},
-        **more,
+        **extra,
     }
-    return Member(slack, deliver, user, name)
+    return SlackUser(slack, deliver, user, name)

@@ -9,11 +9,11 @@ from dataclasses import dataclass
 import pytest
 from playwright.async_api import Page
 
-from tests.support.browser import Browser, faults, overflow
-from tests.support.scenarios.email_group import AT, REPORT, at_work, started
-from tests.support.site import Site, Visitor, link_in
+from tests.support.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.scenarios.email_group import GROUP_PATH, REPORT, add_group_activity, create_email_group
+from tests.support.site import Site, WebClient, get_email_link
 
-PHONE = 375
+PHONE_WIDTH = 375
 
 
 @dataclass(slots=True)
@@ -21,67 +21,69 @@ class Phone:
     """A phone-sized page that counts clicks. `checked_titles` holds the pages that have passed axe."""
 
     page: Page
-    sound: set[str]
-    presses: int = 0
+    checked_titles: set[str]
+    clicks: int = 0
 
-    async def begins(self, address: str) -> None:
-        self.presses = 0
+    async def start_at(self, address: str) -> None:
+        self.clicks = 0
         await self.page.goto(address)
-        await self._looks()
+        await self._check_page()
 
-    async def follows(self, link: str) -> None:
-        self.presses += 1
+    async def follow_email_link(self, link: str) -> None:
+        self.clicks += 1
         await self.page.goto(link)
-        await self._looks()
+        await self._check_page()
 
-    async def press(self, label: str) -> str:
+    async def click(self, label: str) -> str:
         """Click a link or button, and return the main text of the next page."""
-        self.presses += 1
+        self.clicks += 1
         target = self.page.locator("a, button").get_by_text(label, exact=True)
         assert await target.count(), f"no {label!r} in: {await self.page.inner_text('body')}"
         async with self.page.expect_navigation():
             await target.first.click()
-        await self._looks()
+        await self._check_page()
         return await self.page.inner_text("main")
 
-    async def types(self, typed: dict[str, str]) -> None:
-        for label, text in typed.items():
+    async def fill(self, values: dict[str, str]) -> None:
+        for label, text in values.items():
             field = self.page.get_by_label(label, exact=True)
             assert await field.is_visible(), f"{label!r} is not in sight"
             await field.fill(text)
 
-    async def _looks(self) -> None:
-        assert await overflow(self.page) <= 0, self.page.url
-        if (title := await self.page.title()) not in self.sound:
-            assert not await faults(self.page), self.page.url
-            self.sound.add(title)
+    async def _check_page(self) -> None:
+        assert await measure_overflow(self.page) <= 0, self.page.url
+        if (title := await self.page.title()) not in self.checked_titles:
+            assert not await list_accessibility_violations(self.page), self.page.url
+            self.checked_titles.add(title)
 
 
 @pytest.mark.slow
-async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser) -> None:
-    home, checked_titles = site.url + AT, set[str]()
+async def test_common_tasks_take_at_most_three_clicks(site: Site, browser: Browser) -> None:
+    home, checked_titles = site.database_url + GROUP_PATH, set[str]()
 
     @asynccontextmanager
-    async def open_phone(visitor: Visitor | None = None, *, dark: bool = False) -> AsyncIterator[Phone]:
-        async with browser.page(width=PHONE, dark=dark) as page:
+    async def open_phone(visitor: WebClient | None = None, *, dark: bool = False) -> AsyncIterator[Phone]:
+        async with browser.open_page(width=PHONE_WIDTH, dark=dark) as page:
             for cookie in visitor.http.cookie_jar if visitor else ():
-                await page.context.add_cookies([{"name": cookie.key, "value": cookie.value, "url": site.url}])
+                await page.context.add_cookies(
+                    [{"name": cookie.key, "value": cookie.value, "url": site.database_url}]
+                )
             yield Phone(page, checked_titles)
 
-    coastal = await started(site)
+    coastal = await create_email_group(site)
     async with open_phone() as noor:
-        await noor.begins(coastal.invitations["noor"])
-        assert "You voted agree" in await noor.press("Agree")
-        assert noor.presses == 1, "a member votes from the invitation"
+        await noor.start_at(coastal.invitations["noor"])
+        assert "You voted agree" in await noor.click("Agree")
+        assert noor.clicks == 1, "a member votes from the invitation"
 
-    await at_work(coastal)
+    await add_group_activity(coastal)
     async with open_phone(coastal.members["luz"], dark=True) as luz:
-        await luz.begins(home)
-        text = await luz.press("Read and vote")
+        await luz.start_at(home)
+        text = await luz.click("Read and vote")
         assert luz.page.url == f"{home}/P-5"
         assert text.index(REPORT) < text.index("Old readings stay online") < text.index("Agree to all")
-        assert "You agree to all 3 parts" in await luz.press("Agree to all")
-        assert luz.presses == 2, "a member reads a report in parts, and agrees"
+        assert "You agree to all 3 parts" in await luz.click("Agree to all")
+        assert luz.clicks == 2, "a member reads a report in parts, and agrees"
 
     async with open_phone(coastal.hana) as hana:
         for kind, values, button, expected in (
@@ -94,31 +96,31 @@ async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser)
                 "Posted",
             ),
         ):
-            await hana.begins(home)
-            await hana.press("New")
-            await hana.press(kind)
-            await hana.types(values)
-            assert expected in await hana.press(button)
-            assert hana.presses == 3, f"a coordinator begins: {kind}"
-        assert "They cost 900." in await hana.press("Buy buoys?")
+            await hana.start_at(home)
+            await hana.click("New")
+            await hana.click(kind)
+            await hana.fill(values)
+            assert expected in await hana.click(button)
+            assert hana.clicks == 3, f"a coordinator begins: {kind}"
+        assert "They cost 900." in await hana.click("Buy buoys?")
 
     async with open_phone() as zoe:
-        await zoe.begins(home)
-        await zoe.press("Read and comment")
-        await zoe.types(
+        await zoe.start_at(home)
+        await zoe.click("Read and comment")
+        await zoe.fill(
             {"Your name": "Zoe Adler", "Your e-mail address": "zoe@example.org", "Your comment": "Keep Tema."}
         )
-        site.letters.take()
-        await zoe.press("Send comment")
-        await site.settles()
-        await zoe.follows(link_in(site.letters.take()[0]))
+        site.mail_server.take_emails()
+        await zoe.click("Send comment")
+        await site.run_pending()
+        await zoe.follow_email_link(get_email_link(site.mail_server.take_emails()[0]))
         assert "Comment posted: “Keep Tema.”" in await zoe.page.inner_text("main")
-        assert zoe.presses == 3, "an outsider comments, with the link in the e-mail"
+        assert zoe.clicks == 3, "an outsider comments, with the link in the e-mail"
 
     async with open_phone() as journalist:
-        await journalist.begins(home)
-        await journalist.press("Publish the sensor data each month?")
-        assert journalist.presses == 1, "a journalist cites a decision"
+        await journalist.start_at(home)
+        await journalist.click("Publish the sensor data each month?")
+        assert journalist.clicks == 1, "a journalist cites a decision"
         await journalist.page.emulate_media(media="print")
         printed = " ".join((await journalist.page.inner_text("body")).split())
         cited = (
@@ -133,4 +135,4 @@ async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser)
             assert expected_text in printed
         assert "Sign in" not in printed
         await journalist.page.emulate_media(media="screen")
-        await journalist.begins(f"{home}/M-1")
+        await journalist.start_at(f"{home}/M-1")

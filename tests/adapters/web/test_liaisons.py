@@ -5,80 +5,95 @@ from __future__ import annotations
 import re
 from email.message import EmailMessage
 
-from tests.support.scenarios.liaisons import ASK, TEAM, does, family
-from tests.support.scenarios.web_group_creation import KAJA, starts
-from tests.support.site import Page, Site, link_in, text_of
+from tests.support.scenarios.liaisons import (
+    LIAISON_REQUEST_LINE,
+    TEAM,
+    create_council_with_subgroup,
+    send_accepted,
+)
+from tests.support.scenarios.web_group_creation import KAJA, create_group_on_web
+from tests.support.site import Site, WebPage, get_email_link, get_email_text
 
 
-def to_kaja(site: Site, words: str) -> EmailMessage:
-    letters = [email for email in site.letters.take() if KAJA in str(email["To"])]
-    matches = [email for email in letters if words in " ".join(text_of(email).split())]
-    assert matches, [text_of(email) for email in letters]
+def find_email_to_kaja(site: Site, text: str) -> EmailMessage:
+    letters = [email for email in site.mail_server.take_emails() if KAJA in str(email["To"])]
+    matches = [email for email in letters if text in " ".join(get_email_text(email).split())]
+    assert matches, [get_email_text(email) for email in letters]
     return matches[-1]
 
 
-def story(page: Page) -> str:
+def extract_history(page: WebPage) -> str:
     """Return a page's account of the request, without the group-specific id."""
     match = re.search(
-        r"Propose rules for closed names (?:✓ )?Answer accepted\..*accepted the answer\.", page.said
+        r"Propose rules for closed names (?:✓ )?Answer accepted\..*accepted the answer\.", page.visible_text
     )
-    assert match, page.said
+    assert match, page.visible_text
     return match[0]
 
 
-async def test_all_three_pages_tell_the_same(site: Site) -> None:
-    world, kaja, anybody = site.world, site.visitor(), site.visitor()
-    ana, _, dan, _ = await family(world)
-    await does(ana, f"/member import Kaja Petersen <{KAJA}>")
-    await ana.presses("Send invitations")
-    await world.passes(minutes=1)
-    await kaja.presses("That is wrong", await kaja.reads(link_in(to_kaja(site, "Council"))))
-    assert "Advisers is ready." in await starts(site, kaja, **{"f-name": "Advisers", "f-rules": "consent"})
-    application = await kaja.presses(
-        "Send request", await kaja.reads("/advisers/ask/family.join"), **{"f-larger": "Council"}
+async def test_referred_request_has_same_history_in_all_three_groups(site: Site) -> None:
+    world, kaja, anybody = site.world, site.make_client(), site.make_client()
+    ana, _, dan, _ = await create_council_with_subgroup(world)
+    await send_accepted(ana, f"/member import Kaja Petersen <{KAJA}>")
+    await ana.click("Send invitations")
+    await world.advance(minutes=1)
+    await kaja.click("That is wrong", await kaja.get(get_email_link(find_email_to_kaja(site, "Council"))))
+    assert "Advisers is ready." in await create_group_on_web(
+        site, kaja, **{"f-name": "Advisers", "f-rules": "consent"}
     )
-    assert "Advisers asks to become part of Council." in application.said
-    await does(ana, "/family agree Advisers")
-    await does(ana, "/group set public:yes")
-    await does(dan, "/group set public:yes", TEAM)
-    form = await kaja.reads("/advisers/ask/group.set?public=yes")
-    await kaja.presses("Make it public", form, **{"f-address": "advisers"})
-    await world.passes(days=2, hours=1)
+    application = await kaja.click(
+        "Send request", await kaja.get("/advisers/ask/family.join"), **{"f-larger": "Council"}
+    )
+    assert "Advisers asks to become part of Council." in application.visible_text
+    await send_accepted(ana, "/family agree Advisers")
+    await send_accepted(ana, "/group set public:yes")
+    await send_accepted(dan, "/group set public:yes", TEAM)
+    form = await kaja.get("/advisers/ask/group.set?public=yes")
+    await kaja.click("Make it public", form, **{"f-address": "advisers"})
+    await world.advance(days=2, hours=1)
 
-    await does(ana, ASK)
-    await does(dan, '/request pass Q-1 Advisers note:"You know the law"', TEAM)
-    await world.passes(days=4)
-    email = to_kaja(site, "Council asks: Propose rules for closed names")
-    assert "Drafting team passed it on. To: Advisers. You know the law" in " ".join(text_of(email).split())
-    home = await kaja.reads("/advisers")
+    await send_accepted(ana, LIAISON_REQUEST_LINE)
+    await send_accepted(dan, '/request pass Q-1 Advisers note:"You know the law"', TEAM)
+    await world.advance(days=4)
+    email = find_email_to_kaja(site, "Council asks: Propose rules for closed names")
+    assert "Drafting team passed it on. To: Advisers. You know the law" in " ".join(
+        get_email_text(email).split()
+    )
+    home = await kaja.get("/advisers")
     assert home.text.count('href="/advisers/Q-1"') == 1, "what waits has its link, and is not listed again"
     assert home.text.index('href="/advisers/Q-1"') < home.text.index("Ask members")
-    posted = await kaja.presses("Ask members", await kaja.reads(link_in(email)))
-    assert "The result goes back by itself" in posted.said
-    await kaja.presses("Agree", await kaja.reads("/advisers/P-1"))
-    await world.passes(days=8)
-    await does(ana, '/request dispute Q-1 "Which rules?"')
-    await world.passes(days=2)
-    form = await kaja.presses("Answer", await kaja.reads(link_in(to_kaja(site, "Which rules?"))))
-    assert "Answer sent" in (await kaja.presses("Send answer", form, **{"f-text": "Only for a year"})).said
-    await does(ana, "/request accept Q-1")
-    await world.passes(days=4)
-    assert to_kaja(site, "Advisers answered. Only for a year"), "she is a member of the Council, too"
+    posted = await kaja.click("Ask members", await kaja.get(get_email_link(email)))
+    assert "The result goes back by itself" in posted.visible_text
+    await kaja.click("Agree", await kaja.get("/advisers/P-1"))
+    await world.advance(days=8)
+    await send_accepted(ana, '/request dispute Q-1 "Which rules?"')
+    await world.advance(days=2)
+    form = await kaja.click(
+        "Answer", await kaja.get(get_email_link(find_email_to_kaja(site, "Which rules?")))
+    )
+    assert (
+        "Answer sent" in (await kaja.click("Send answer", form, **{"f-text": "Only for a year"})).visible_text
+    )
+    await send_accepted(ana, "/request accept Q-1")
+    await world.advance(days=4)
+    assert find_email_to_kaja(site, "Advisers answered. Only for a year"), (
+        "she is a member of the Council, too"
+    )
 
     addresses = ("council", "drafting-team", "advisers")
-    (history,) = {story(await anybody.reads(f"/{address}/Q-1")) for address in addresses}
+    (history,) = {extract_history(await anybody.get(f"/{address}/Q-1")) for address in addresses}
     for expected in (
         "From: Council. To: Advisers.",
         "Advisers answered by a call. Passed.",
         "Only for a year",
     ):
         assert expected in history
-    page = await anybody.reads("/council/Q-1")
+    page = await anybody.get("/council/Q-1")
     assert "<title>Q-1 Answer accepted: " in page.text
-    assert "Request Q-1 of" in page.said
-    council, team, _ = [await anybody.reads(f"/{address}") for address in addresses]
+    assert "Request Q-1 of" in page.visible_text
+    council, team, _ = [await anybody.get(f"/{address}") for address in addresses]
     assert '<a href="/drafting-team">' in council.text
     assert '<a href="/council">' in team.text
-    assert "Drafting team is part of Council. Mandate until" in team.said
-    over = await anybody.presses("Requests that are over", await anybody.presses("All requests", team))
-    assert "Answer accepted. From: Council. To: Advisers." in over.said
+    assert "Drafting team is part of Council. Mandate until" in team.visible_text
+    over = await anybody.click("Requests that are over", await anybody.click("All requests", team))
+    assert "Answer accepted. From: Council. To: Advisers." in over.visible_text

@@ -2,40 +2,40 @@
 
 from __future__ import annotations
 
-from tests.support.scenarios.web_members import founded, joins
-from tests.support.site import Page, Site
+from tests.support.scenarios.web_members import create_web_group, join_by_email
+from tests.support.site import Site, WebPage
 
 
-async def test_an_hour_takes_eight_presses_in_a_browser(site: Site) -> None:
-    await founded(site)
-    ana, amina = site.world.person("ana"), site.visitor()
-    await joins(site, amina)
-    await ana.says('/member role "Amina Diallo" facilitator')
-    await ana.says('/meet "in 1 hour"')
+async def test_chairing_a_meeting_takes_eight_clicks(site: Site) -> None:
+    await create_web_group(site)
+    ana, amina = site.world.get_actor("ana"), site.make_client()
+    await join_by_email(site, amina)
+    await ana.send('/member role "Amina Diallo" facilitator')
+    await ana.send('/meet "in 1 hour"')
     for agenda_item in ("The budget", "The garden"):
-        await ana.says(f'/meeting topic "{agenda_item}"')
-    await site.world.passes(hours=1)
-    page, pressed = await amina.reads("/harmattan/M-1"), 0
+        await ana.send(f'/meeting topic "{agenda_item}"')
+    await site.world.advance(hours=1)
+    page, pressed = await amina.get("/harmattan/M-1"), 0
 
-    async def click(label: str, **fields: str) -> Page:
+    async def click(label: str, **fields: str) -> WebPage:
         nonlocal page, pressed
         pressed += 1
-        page = await amina.presses(label, page, **fields)
-        assert page.status == 200, page.said
+        page = await amina.click(label, page, **fields)
+        assert page.status == 200, page.visible_text
         return page
 
-    await ana.says("/meeting speak")
+    await ana.send("/meeting speak")
     for name in ("Mary", "Zoe"):
-        await ana.says(f'/meeting speak "{name}"')
+        await ana.send(f'/meeting speak "{name}"')
     for name in ("ana", "Mary ⟦guest⟧", "Zoe ⟦guest⟧"):
-        assert f"{name} speaks." in (await click("Next speaker")).said
-    assert "Zoe ⟦guest⟧ speaks." in (await amina.reads("/harmattan/M-1")).said, "also after a reload"
+        assert f"{name} speaks." in (await click("Next speaker")).visible_text
+    assert "Zoe ⟦guest⟧ speaks." in (await amina.get("/harmattan/M-1")).visible_text, "also after a reload"
     await click("Decide")
-    assert "Posted: We plant trees" in (await click("Post call", **{"f-text": "We plant trees"})).said
+    assert "Posted: We plant trees" in (await click("Post call", **{"f-text": "We plant trees"})).visible_text
     await click("2. The garden")
     await click("3. Anything else")
-    assert "The meeting is over." in (await click("End meeting")).said
+    assert "The meeting is over." in (await click("End meeting")).visible_text
     assert pressed == 8
-    minutes = await site.visitor().reads("/harmattan/M-1")
-    assert "Agreed: We plant trees." in minutes.said
-    assert "P-1 Open: We plant trees" in (await amina.presses("We plant trees.", minutes)).text
+    minutes = await site.make_client().get("/harmattan/M-1")
+    assert "Agreed: We plant trees." in minutes.visible_text
+    assert "P-1 Open: We plant trees" in (await amina.click("We plant trees.", minutes)).text

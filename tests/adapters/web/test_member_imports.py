@@ -4,22 +4,22 @@ from __future__ import annotations
 
 import pytest
 
-from bot.parse.member_lists import PastedList
+from bot.parse.member_lists import PastedMemberList
 from commands.general.members.lookup import get_email_address
 from storage.members import memberships
 from storage.session import UnitOfWork
 from tests.support.harness import Actor
-from tests.support.scenarios.invitations import begun
-from tests.support.scenarios.new_groups import group_here
+from tests.support.scenarios.invitations import create_inviting_group
+from tests.support.scenarios.new_groups import get_main_group_id
 from tests.support.site import Site
 from tests.support.vectors import load_vectors
 
 Member = tuple[str, str, str, str]
 
 
-async def paste(ana: Actor, table: str) -> str:
+async def preview_import(ana: Actor, table: str) -> str:
     """Paste a table into the form, and return the preview."""
-    reply = await ana.fills(await ana.opens("/member import"), list=table)
+    reply = await ana.submit_form(await ana.open_form("/member import"), list=table)
     assert reply.ok, reply.text
     return " ".join(reply.text.split())
 
@@ -30,14 +30,14 @@ async def list_members(site: Site) -> list[Member]:
     def query(tx: UnitOfWork) -> list[Member]:
         web = site.world.app.engine.registry.web
         others = sorted(
-            memberships.list_current(tx, group_here(tx)), key=lambda membership: membership.number
+            memberships.list_current(tx, get_main_group_id(tx)), key=lambda membership: membership.number
         )[1:]
         return [
             (membership.name, get_email_address(tx, web, membership), membership.affiliation, membership.role)
             for membership in others
         ]
 
-    return await site.world.reads(query)
+    return await site.world.read_db(query)
 
 
 @pytest.mark.parametrize(
@@ -57,47 +57,49 @@ async def list_members(site: Site) -> list[Member]:
         "Member,Full name,First name,Company\nines@example.org,Inés Núñez,Inés,Reef",
     ],
 )
-def test_columns_are_found_in_any_order_and_language(table: str) -> None:
-    pasted = PastedList(table)
-    people = [person for _, line in pasted.lines for person in pasted.people(line)]
-    assert [(person.who, person.address, person.affiliation) for person in people] == [
+def test_columns_are_detected_in_any_order_and_language(table: str) -> None:
+    pasted = PastedMemberList(table)
+    people = [person for _, line in pasted.lines for person in pasted.parse_line(line)]
+    assert [(person.name, person.email, person.affiliation) for person in people] == [
         ("Inés Núñez", "ines@example.org", "Reef")
     ]
 
 
 def test_role_region_and_term_have_headings_in_other_languages() -> None:
-    pasted = PastedList("姓;名;Rôle;Região;Срок\n李;伟;facilitator;West;2030")
-    (person,) = pasted.people(pasted.lines[0][1])
-    assert (person.who, person.role, person.region, person.until) == ("李伟", "facilitator", "West", "2030")
+    pasted = PastedMemberList("姓;名;Rôle;Região;Срок\n李;伟;facilitator;West;2030")
+    (person,) = pasted.parse_line(pasted.lines[0][1])
+    assert (person.name, person.role, person.region, person.until) == ("李伟", "facilitator", "West", "2030")
 
 
-def test_a_list_that_begins_with_a_name_has_no_heading() -> None:
-    assert not PastedList("Kaja, government\nBen, ben@example.org\nChi, chi@example.org").is_table
+def test_list_starting_with_a_name_has_no_header_row() -> None:
+    assert not PastedMemberList("Kaja, government\nBen, ben@example.org\nChi, chi@example.org").is_table
 
 
-async def test_the_preview_says_what_is_not_used_and_who_is_left_out(site: Site) -> None:
-    ana = await begun(site)
+async def test_preview_lists_unused_columns_and_skipped_rows(site: Site) -> None:
+    ana = await create_inviting_group(site)
     rows = "".join(f"Person {n},p{n}@example.org,555,Active,\n" for n in range(60))
-    preview = await paste(ana, f"Name,Mail,Phone,State,Notes\n{rows}Ola Left,ola@example.org,,Deactivated,\n")
+    preview = await preview_import(
+        ana, f"Name,Mail,Phone,State,Notes\n{rows}Ola Left,ola@example.org,,Deactivated,\n"
+    )
     assert "Person 0 p0@example.org" in preview
     assert "Not used: Phone and Notes Left out: Ola Left (deactivated)" in preview
     assert not await list_members(site)
-    await ana.presses("Send invitations")
+    await ana.click("Send invitations")
     assert len(await list_members(site)) == 60
 
 
-async def test_a_table_of_names_alone_has_a_preview_too(site: Site) -> None:
-    ana = await begun(site)
-    assert "Save this list?" in await paste(ana, "Name,Organisation\nKaja,Pano\n")
+async def test_table_without_addresses_is_also_previewed(site: Site) -> None:
+    ana = await create_inviting_group(site)
+    assert "Save this list?" in await preview_import(ana, "Name,Organisation\nKaja,Pano\n")
     assert not await list_members(site)
 
 
-async def test_the_address_identifies_the_person(site: Site) -> None:
-    ana = await begun(site)
-    await paste(ana, "Wei Li")
+async def test_imported_members_are_identified_by_address(site: Site) -> None:
+    ana = await create_inviting_group(site)
+    await preview_import(ana, "Wei Li")
     for row in ("Wei Li,wei@harbour.example,Harbour,member", "Wei Li,wli@reef.example,Reef,coordinator"):
-        await paste(ana, f"Name,E-mail,Organisation,Role\n{row}\n")
-        await ana.presses("Send invitations")
+        await preview_import(ana, f"Name,E-mail,Organisation,Role\n{row}\n")
+        await ana.click("Send invitations")
     assert await list_members(site) == [
         ("Wei Li", "wei@harbour.example", "Harbour", "member"),
         ("Wei Li 3", "wli@reef.example", "Reef", "coordinator"),
@@ -105,15 +107,15 @@ async def test_the_address_identifies_the_person(site: Site) -> None:
 
 
 @pytest.mark.parametrize("index", range(6))
-async def test_shared_cases(site: Site, index: int) -> None:
+async def test_import_matches_reference_cases(site: Site, index: int) -> None:
     case = load_vectors("cases/member-imports.json")["cases"][index]
-    ana = await begun(site)
+    ana = await create_inviting_group(site)
     if "before" in case:
-        await paste(ana, case["before"])
-        await ana.presses("Send invitations")
+        await preview_import(ana, case["before"])
+        await ana.click("Send invitations")
     before = await list_members(site)
-    assert "Line " not in await paste(ana, case["pasted"])
-    await ana.presses("Send invitations")
+    assert "Line " not in await preview_import(ana, case["pasted"])
+    await ana.click("Send invitations")
     after = await list_members(site)
     assert after[: len(before)] == before
     assert [(name.rstrip(" 0123456789"), *rest[:2]) for name, *rest in after[len(before) :]] == [

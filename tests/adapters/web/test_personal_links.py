@@ -8,89 +8,90 @@ from contextlib import closing
 
 import pytest
 
-from adapters.web.views.layout import STYLE
-from tests.support.scenarios.linked_accounts import code_of
+from adapters.web.views.layout import STYLESHEET_URL
+from tests.support.scenarios.linked_accounts import request_link_code
 from tests.support.scenarios.web_members import (
-    MAIL,
-    asked,
-    asks_to_join,
-    founded,
-    joins,
-    lets_in,
-    result,
-    with_amina,
+    AMINA_EMAIL,
+    approve_applicant,
+    create_group_with_web_member,
+    create_web_group,
+    join_by_email,
+    open_emailed_poll,
+    read_poll_result,
+    submit_join_form,
 )
-from tests.support.site import Site, link_in, opened, text_of
+from tests.support.site import Site, get_email_link, get_email_text, open_site
 
-_SENDS = re.compile(r'<button class="go">([^<]*)</button></p></form>')
+_SUBMIT_BUTTON = re.compile(r'<button class="go">([^<]*)</button></p></form>')
 
 
-async def test_from_an_e_mail_to_a_counted_vote(site: Site) -> None:
-    await founded(site)
-    result_page = await asks_to_join(site, site.visitor())
-    assert f"Open the link that we sent to {MAIL}, and you are in." in result_page.said
-    (email,) = site.letters.take()
-    form = await site.visitor().reads(link_in(email))
-    assert "You are here as Amina Diallo." in form.said
-    assert "private sector" not in form.said, "it was chosen before"
-    pending = await site.visitor().presses("Join", form)
-    assert "ana is asked to let you in. Until then you can read." in pending.said
-    ana = site.world.person("ana")
-    await lets_in(site)
+async def test_guest_joins_by_email_and_votes(site: Site) -> None:
+    await create_web_group(site)
+    result_page = await submit_join_form(site, site.make_client())
+    assert f"Open the link that we sent to {AMINA_EMAIL}, and you are in." in result_page.visible_text
+    (email,) = site.mail_server.take_emails()
+    form = await site.make_client().get(get_email_link(email))
+    assert "You are here as Amina Diallo." in form.visible_text
+    assert "private sector" not in form.visible_text, "it was chosen before"
+    pending = await site.make_client().click("Join", form)
+    assert "ana is asked to let you in. Until then you can read." in pending.visible_text
+    ana = site.world.get_actor("ana")
+    await approve_applicant(site)
 
-    await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
-    assert not site.letters.take(), "it comes with the message of the day"
-    await site.world.passes(days=1)
-    (email,) = site.letters.take()
+    await ana.send('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+    assert not site.mail_server.take_emails(), "it comes with the message of the day"
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
     assert email["Subject"].startswith("Vote by Tue 8 Dec")
-    assert email["To"] == MAIL
-    assert "Shall we meet on Monday?" in text_of(email)
+    assert email["To"] == AMINA_EMAIL
+    assert "Shall we meet on Monday?" in get_email_text(email)
 
-    phone = site.visitor()
-    page = await phone.reads(link_in(email))
-    assert "Shall we meet on Monday?" in page.said
-    voted = await phone.presses("Yes", page)
-    assert "You voted yes." in voted.said
-    (confirmed,) = site.letters.take()
+    phone = site.make_client()
+    page = await phone.get(get_email_link(email))
+    assert "Shall we meet on Monday?" in page.visible_text
+    voted = await phone.click("Yes", page)
+    assert "You voted yes." in voted.visible_text
+    (confirmed,) = site.mail_server.take_emails()
     assert confirmed["Subject"] == "You voted yes: Shall we meet on Monday?"
-    assert "If that was not you" in text_of(confirmed)
-    changed = await phone.presses("No", await phone.reads("/inbox") if "No" not in page.said else page)
-    assert "Changed: you now vote no." in changed.said
-    assert not site.letters.take(), "one confirmation"
-    assert "Yes: 0. No: 1" in await result(site)
+    assert "If that was not you" in get_email_text(confirmed)
+    changed = await phone.click("No", await phone.get("/inbox") if "No" not in page.visible_text else page)
+    assert "Changed: you now vote no." in changed.visible_text
+    assert not site.mail_server.take_emails(), "one confirmation"
+    assert "Yes: 0. No: 1" in await read_poll_result(site)
 
 
-async def test_a_domain_may_have_any_letters(site: Site) -> None:
-    await founded(site)
-    result_page = await asks_to_join(site, site.visitor(), "amina@exämple.org")
-    assert "Open the link that we sent to amina@exämple.org, and you are in." in result_page.said
-    (email,) = site.letters.take()
+async def test_internationalized_domain_is_accepted(site: Site) -> None:
+    await create_web_group(site)
+    result_page = await submit_join_form(site, site.make_client(), "amina@exämple.org")
+    assert "Open the link that we sent to amina@exämple.org, and you are in." in result_page.visible_text
+    (email,) = site.mail_server.take_emails()
     assert email["To"] == "amina@xn--exmple-cua.org"
-    await site.visitor().presses("Join", await site.visitor().reads(link_in(email)))
-    page = await site.visitor().reads("/in")
-    await site.visitor().presses("Send me my link", page, mail="Amina@EXÄMPLE.org")
-    assert [email["Subject"] for email in site.letters.take()] == ["Open your inbox in Convenor"]
+    await site.make_client().click("Join", await site.make_client().get(get_email_link(email)))
+    page = await site.make_client().get("/in")
+    await site.make_client().click("Send me my link", page, mail="Amina@EXÄMPLE.org")
+    assert [email["Subject"] for email in site.mail_server.take_emails()] == ["Open your inbox in Convenor"]
 
 
 @pytest.mark.parametrize("supports_utf8", [True, False])
-async def test_a_name_in_other_letters_needs_a_server_that_knows_them(
-    supports_utf8: bool, story_url: str
-) -> None:
-    async with opened(story_url, supports_utf8) as site:
-        await founded(site)
-        result_page = await asks_to_join(site, site.visitor(), "амина@пример.рф")
-        letters = site.letters.take()
+async def test_non_ascii_local_part_requires_smtputf8(supports_utf8: bool, story_url: str) -> None:
+    async with open_site(story_url, supports_utf8) as site:
+        await create_web_group(site)
+        result_page = await submit_join_form(site, site.make_client(), "амина@пример.рф")
+        letters = site.mail_server.take_emails()
         if not supports_utf8:
             assert (result_page.status, letters) == (409, [])
-            assert "cannot write to addresses with such letters. Please use another one." in result_page.said
+            assert (
+                "cannot write to addresses with such letters. Please use another one."
+                in result_page.visible_text
+            )
             return
         assert [email["To"] for email in letters] == ["амина@xn--e1afmkfd.xn--p1ai"]
-        form = await site.visitor().reads(link_in(*letters))
-        assert "is asked to let you in" in (await site.visitor().presses("Join", form)).said
+        form = await site.make_client().get(get_email_link(*letters))
+        assert "is asked to let you in" in (await site.make_client().click("Join", form)).visible_text
 
 
-async def test_an_address_needs_a_whole_domain(site: Site) -> None:
-    await founded(site)
+async def test_invalid_email_address_is_rejected(site: Site) -> None:
+    await create_web_group(site)
     for wrong in (
         "fatou@example",
         "fatou@example.",
@@ -99,200 +100,205 @@ async def test_an_address_needs_a_whole_domain(site: Site) -> None:
         "fatou@exämple",
         f"{'a' * 250}@example.org",
     ):
-        result_page = await asks_to_join(site, site.visitor(), wrong)
-        assert (result_page.status, "This is no e-mail address." in result_page.said) == (409, True), wrong
+        result_page = await submit_join_form(site, site.make_client(), wrong)
+        assert (result_page.status, "This is no e-mail address." in result_page.visible_text) == (
+            409,
+            True,
+        ), wrong
         assert 'type="email" autocomplete="email" id="f-own_mail" name="f-own_mail"' in result_page.text
         assert f'value="{wrong}"' in result_page.text, "nobody has to write it again"
-    assert not site.letters.take()
+    assert not site.mail_server.take_emails()
 
 
 @pytest.mark.parametrize("missing", ["CONVENOR_SECRET_KEY", "CONVENOR_SMTP_URL"])
-async def test_without_e_mail_a_coordinator_lets_people_in(missing: str, story_url: str) -> None:
-    async with opened(story_url, **{missing: ""}) as site:
-        await founded(site)
-        assert (await site.world.person("ana").says('/poll open "Tea?" closes:"in 5 days"')).ok
+async def test_without_email_pages_offer_sign_in_by_code(missing: str, story_url: str) -> None:
+    async with open_site(story_url, **{missing: ""}) as site:
+        await create_web_group(site)
+        assert (await site.world.get_actor("ana").send('/poll open "Tea?" closes:"in 5 days"')).ok
         for address in ("/harmattan", "/harmattan/P-1"):
-            page = await site.visitor().reads(address)
-            assert "I am a member: I have a code" in page.said
-            assert "send me my link" not in page.said
-        join = await site.visitor().reads("/harmattan/ask/member.join")
-        assert "Join Harmattan ana can let you in. Type a code" in join.said
-        assert "e-mail" not in join.said
+            page = await site.make_client().get(address)
+            assert "I am a member: I have a code" in page.visible_text
+            assert "send me my link" not in page.visible_text
+        join = await site.make_client().get("/harmattan/ask/member.join")
+        assert "Join Harmattan ana can let you in. Type a code" in join.visible_text
+        assert "e-mail" not in join.visible_text
         code = re.search(
-            r"Your code: ([0-9A-Z-]+)", (await site.world.person("ana").whispers("/member link")).text
+            r"Your code: ([0-9A-Z-]+)", (await site.world.get_actor("ana").send_dm("/member link")).text
         )
         assert code
-        phone = site.visitor()
-        inbox = await phone.presses("Open my inbox", await phone.reads("/in"), code=code[1])
+        phone = site.make_client()
+        inbox = await phone.click("Open my inbox", await phone.get("/in"), code=code[1])
         assert "Use this address" not in inbox.text
         assert "Sign out on this device" in inbox.text
 
 
-async def test_the_copy_of_ones_data_has_the_address(site: Site) -> None:
-    phone = await with_amina(site)
-    copy = await phone.presses("Copy of my data", await phone.presses("My data", await phone.reads("/inbox")))
-    assert f"Your e-mail address: {MAIL}" in copy.said
+async def test_data_export_includes_email_address(site: Site) -> None:
+    phone = await create_group_with_web_member(site)
+    copy = await phone.click("Copy of my data", await phone.click("My data", await phone.get("/inbox")))
+    assert f"Your e-mail address: {AMINA_EMAIL}" in copy.visible_text
 
 
 @pytest.mark.sqlite
 async def test_opening_a_link_changes_nothing(site: Site) -> None:
     """Email scanners open every link, sometimes repeatedly."""
-    await with_amina(site)
-    opened = await site.world.person("ana").says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+    await create_group_with_web_member(site)
+    opened = await site.world.get_actor("ana").send(
+        '/poll open "Shall we meet on Monday?" closes:"in 5 days"'
+    )
     assert opened.ok
-    await site.world.passes(days=1)
-    (email,) = site.letters.take()
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
     links = set(re.findall(r"https?://[^\s\"'<>]+/in/[^\s\"'<>]+", email.as_string().replace("=\n", "")))
-    links |= {link_in(email), email["List-Unsubscribe"].strip("<>")}
+    links |= {get_email_link(email), email["List-Unsubscribe"].strip("<>")}
     links |= {"/", "/in", "/harmattan", "/harmattan/P-1", "/harmattan/polls", "/harmattan/ask/member.join"}
-    before = content(site)
+    before = dump_database(site)
     for link in links:
         for method in ("GET", "HEAD", "GET"):
-            page = await site.visitor().reads(link, method)
-            assert page.status == 200, (link, page.said)
+            page = await site.make_client().get(link, method)
+            assert page.status == 200, (link, page.visible_text)
             assert "Set-Cookie" not in page.headers
-    assert content(site) == before
-    phone = site.visitor()
-    assert "You voted yes." in (await phone.presses("Yes", await phone.reads(link_in(email)))).said
+    assert dump_database(site) == before
+    phone = site.make_client()
+    assert "You voted yes." in (await phone.click("Yes", await phone.get(get_email_link(email)))).visible_text
 
 
-def content(site: Site) -> list[str]:
+def dump_database(site: Site) -> list[str]:
     with closing(sqlite3.connect(site.world.url.removeprefix("sqlite:///"))) as database:
         return list(database.iterdump())
 
 
-async def test_what_is_sent_twice_counts_once_and_what_is_changed_counts(site: Site) -> None:
-    await with_amina(site)
-    phone = site.visitor()
-    page = await phone.reads(await asked(site))
-    pages = [await phone.presses(label, page) for label in ("Yes", "Yes", "No", "Yes")]
-    assert pages[0].said == pages[1].said
-    assert "you now vote no" in pages[2].said
-    assert "you now vote yes" in pages[3].said
-    assert "Yes: 1. No: 0" in await result(site)
+async def test_duplicate_vote_is_idempotent_and_changed_vote_counts(site: Site) -> None:
+    await create_group_with_web_member(site)
+    phone = site.make_client()
+    page = await phone.get(await open_emailed_poll(site))
+    pages = [await phone.click(label, page) for label in ("Yes", "Yes", "No", "Yes")]
+    assert pages[0].visible_text == pages[1].visible_text
+    assert "you now vote no" in pages[2].visible_text
+    assert "you now vote yes" in pages[3].visible_text
+    assert "Yes: 1. No: 0" in await read_poll_result(site)
 
 
-async def test_one_person_has_one_vote_whichever_door(site: Site) -> None:
-    await founded(site)
-    ana, ben = site.world.people("ana", "ben")
-    await ben.says("/member join government")
-    await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
-    assert (await ben.presses("Yes", on="P-1")).ok
-    code = re.search(r"Your code: ([0-9A-Z-]+)", (await ben.whispers("/member link")).text)
+async def test_chat_and_web_votes_share_one_ballot(site: Site) -> None:
+    await create_web_group(site)
+    ana, ben = site.world.get_actors("ana", "ben")
+    await ben.send("/member join government")
+    await ana.send('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+    assert (await ben.click("Yes", on="P-1")).ok
+    code = re.search(r"Your code: ([0-9A-Z-]+)", (await ben.send_dm("/member link")).text)
     assert code
-    browser = site.visitor()
-    sign_in_page = await browser.reads("/in")
-    wrong = await browser.presses("Open my inbox", sign_in_page, code="AAAA-BBBB-CCCC")
-    assert "That code is not right" in wrong.said
-    assert ">ben</a>" in (await browser.presses("Open my inbox", sign_in_page, code=code[1])).text
-    page = await browser.reads("/harmattan/P-1")
-    assert "you now vote no" in (await browser.presses("No", page)).said
-    assert "Yes: 0. No: 1" in await result(site)
+    browser = site.make_client()
+    sign_in_page = await browser.get("/in")
+    wrong = await browser.click("Open my inbox", sign_in_page, code="AAAA-BBBB-CCCC")
+    assert "That code is not right" in wrong.visible_text
+    assert ">ben</a>" in (await browser.click("Open my inbox", sign_in_page, code=code[1])).text
+    page = await browser.get("/harmattan/P-1")
+    assert "you now vote no" in (await browser.click("No", page)).visible_text
+    assert "Yes: 0. No: 1" in await read_poll_result(site)
 
 
-async def test_who_came_by_mail_needs_no_place_in_the_channel(site: Site) -> None:
-    await founded(site)
-    ben, chat = site.world.people("ben", "amina")
-    await ben.says("/member join government")
-    mailed, browser = site.visitor(), site.visitor()
-    await joins(site, mailed)
-    await browser.presses("Open my inbox", await browser.reads("/in"), code=await code_of(ben))
-    created = await mailed.presses(
-        "Use another account", await mailed.presses("Settings", await mailed.reads("/inbox"))
+async def test_leaving_the_channel_affects_only_members_who_joined_there(site: Site) -> None:
+    await create_web_group(site)
+    ben, chat = site.world.get_actors("ben", "amina")
+    await ben.send("/member join government")
+    mailed, browser = site.make_client(), site.make_client()
+    await join_by_email(site, mailed)
+    await browser.click("Open my inbox", await browser.get("/in"), code=await request_link_code(ben))
+    created = await mailed.click(
+        "Use another account", await mailed.click("Settings", await mailed.get("/inbox"))
     )
-    await chat.whispers(f"/member link {re.findall(r'[0-9A-Z]{4}-[0-9A-Z-]{9}', created.said)[0]}")
-    assert (await chat.presses("Join them")).ok
+    await chat.send_dm(f"/member link {re.findall(r'[0-9A-Z]{4}-[0-9A-Z-]{9}', created.visible_text)[0]}")
+    assert (await chat.click("Join them")).ok
     for actor in (ben, chat):
-        await actor.leaves()
-    listed = (await site.world.person("ana").says("/member list")).text
+        await actor.leave_workspace()
+    listed = (await site.world.get_actor("ana").send("/member list")).text
     assert (listed.count("left the channel"), "ben (left the channel)" in listed) == (1, True)
 
 
-async def test_who_joins_twice_has_one_vote(site: Site) -> None:
-    await founded(site)
+async def test_joining_twice_creates_one_membership(site: Site) -> None:
+    await create_web_group(site)
     for _ in range(2):
-        await joins(site, site.visitor())
-    assert "2 members" in (await site.world.person("ana").says("/member list")).text
+        await join_by_email(site, site.make_client())
+    assert "2 members" in (await site.world.get_actor("ana").send("/member list")).text
 
 
-async def test_one_mailbox_is_one_request(site: Site) -> None:
+async def test_plus_addresses_share_one_join_request(site: Site) -> None:
     """At some providers a plus address belongs to someone else, so it must not open the first one's inbox."""
-    await founded(site)
+    await create_web_group(site)
     links = []
     for address in ("mal+1@example.org", "mal+2@example.org"):
-        await asks_to_join(site, site.visitor(), address)
-        (email,) = site.letters.take()
+        await submit_join_form(site, site.make_client(), address)
+        (email,) = site.mail_server.take_emails()
         assert email["To"] == address
-        links.append(link_in(email))
-    first, second = [await site.visitor().reads(link) for link in links]
-    browser = site.visitor()
-    assert "is asked to let you in" in (await browser.presses("Join", first)).said
-    other = site.visitor()
-    result_page = await other.presses("Join", second)
-    assert "Open the link that we sent to mal+1@example.org, and you are in." in result_page.said
-    assert (await other.reads("/inbox")).status == 403
-    (email,) = site.letters.take()
+        links.append(get_email_link(email))
+    first, second = [await site.make_client().get(link) for link in links]
+    browser = site.make_client()
+    assert "is asked to let you in" in (await browser.click("Join", first)).visible_text
+    other = site.make_client()
+    result_page = await other.click("Join", second)
+    assert "Open the link that we sent to mal+1@example.org, and you are in." in result_page.visible_text
+    assert (await other.get("/inbox")).status == 403
+    (email,) = site.mail_server.take_emails()
     assert email["To"] == "mal+1@example.org"
-    await other.presses("Join", await other.reads(link_in(email)))
-    ana = site.world.person("ana")
-    assert (await ana.says("/member confirm")).text.count("wants to join") == 1
-    refused = await asks_to_join(site, site.visitor(), "mal+4@example.org")
+    await other.click("Join", await other.get(get_email_link(email)))
+    ana = site.world.get_actor("ana")
+    assert (await ana.send("/member confirm")).text.count("wants to join") == 1
+    refused = await submit_join_form(site, site.make_client(), "mal+4@example.org")
     assert refused.status == 429, "three e-mails an hour for a mailbox"
 
 
-async def test_nobody_gets_an_account_without_an_address(site: Site) -> None:
-    await founded(site)
-    await asks_to_join(site, site.visitor())
-    (email,) = site.letters.take()
-    browser = site.visitor()
-    action, form_data = (await browser.reads(link_in(email))).sends("Join")
-    refused = await browser.sends(action, {**form_data, "f-role": "coordinator"})
-    assert (refused.status, "You are here as Amina Diallo." in refused.said) == (409, True)
-    assert (await browser.reads("/inbox")).status == 403
+async def test_rejected_join_form_creates_no_session(site: Site) -> None:
+    await create_web_group(site)
+    await submit_join_form(site, site.make_client())
+    (email,) = site.mail_server.take_emails()
+    browser = site.make_client()
+    action, form_data = (await browser.get(get_email_link(email))).get_submission("Join")
+    refused = await browser.post(action, {**form_data, "f-role": "coordinator"})
+    assert (refused.status, "You are here as Amina Diallo." in refused.visible_text) == (409, True)
+    assert (await browser.get("/inbox")).status == 403
     corrected = {"f-role": "", "f-stakeholder": "civil society"}
-    assert "is asked to let you in" in (await browser.presses("Join", refused, **corrected)).said
-    await lets_in(site)
+    assert "is asked to let you in" in (await browser.click("Join", refused, **corrected)).visible_text
+    await approve_applicant(site)
 
 
-async def test_a_coordinator_lets_somebody_in(site: Site) -> None:
-    await founded(site)
-    ana = site.world.person("ana")
-    assert (await ana.says('/member import "Kofi, civil society"')).ok
-    created = await ana.says('/member link who:"Kofi"')
+async def test_coordinator_creates_link_and_code_for_member_without_account(site: Site) -> None:
+    await create_web_group(site)
+    ana = site.world.get_actor("ana")
+    assert (await ana.send('/member import "Kofi, civil society"')).ok
+    created = await ana.send('/member link who:"Kofi"')
     assert created.ok, created.text
     link, code = re.search(r"http\S+/in/\S+", created.text), re.search(r"phone: ([0-9A-Z-]+)", created.text)
     assert link
     assert code
-    kofi = site.visitor()
-    assert "You are here as Kofi." in (await kofi.reads(link[0])).said
-    by_phone = site.visitor()
-    inbox = await by_phone.presses("Open my inbox", await by_phone.reads("/in"), code=code[1])
+    kofi = site.make_client()
+    assert "You are here as Kofi." in (await kofi.get(link[0])).visible_text
+    by_phone = site.make_client()
+    inbox = await by_phone.click("Open my inbox", await by_phone.get("/in"), code=code[1])
     assert ">Kofi</a>" in inbox.text
-    refused = await ana.says("/member link who:ana")
+    refused = await ana.send("/member link who:ana")
     assert "gets a link there" in refused.text, "nobody acts for those who can do it themselves"
 
 
-async def test_a_missing_reason_brings_the_form_back(site: Site) -> None:
-    await with_amina(site)
-    phone = site.visitor()
-    page = await phone.reads(await asked(site, rest="method:consent"))
-    form = await phone.presses("Object", page)
-    again = await phone.presses("Post objection", form, **{"f-text": "", "f-resolve": "Wait for the budget."})
+async def test_missing_reason_redisplays_the_form(site: Site) -> None:
+    await create_group_with_web_member(site)
+    phone = site.make_client()
+    page = await phone.get(await open_emailed_poll(site, options="method:consent"))
+    form = await phone.click("Object", page)
+    again = await phone.click("Post objection", form, **{"f-text": "", "f-resolve": "Wait for the budget."})
     assert "Wait for the budget." in again.text
     assert "fault" in again.text
-    posted = await phone.presses("Post objection", again, **{"f-text": "There is no money."})
-    assert "Objection posted: “There is no money.”" in posted.said
+    posted = await phone.click("Post objection", again, **{"f-text": "There is no money."})
+    assert "Objection posted: “There is no money.”" in posted.visible_text
 
 
 @pytest.mark.slow
-async def test_nobody_has_to_type_a_command(site: Site) -> None:
+async def test_web_replies_never_ask_to_type_a_command(site: Site) -> None:
     """Wherever a chat reply suggests a command, the web page shows a button."""
-    await founded(site)
-    code = re.search(r"Your code: (\S+)", (await site.world.person("ana").says("/member link")).text)
+    await create_web_group(site)
+    code = re.search(r"Your code: (\S+)", (await site.world.get_actor("ana").send("/member link")).text)
     assert code
-    ana = site.visitor()
-    await ana.presses("Open my inbox", await ana.reads("/in"), code=code[1])
-    for path, spec in site.world.app.engine.specs.items():
+    ana = site.make_client()
+    await ana.click("Open my inbox", await ana.get("/in"), code=code[1])
+    for path, spec in site.world.app.engine.signatures.items():
         if spec.command.read_only or path in (
             "privacy erase",
             "member leave",
@@ -300,230 +306,234 @@ async def test_nobody_has_to_type_a_command(site: Site) -> None:
             "account signout",
         ):
             continue
-        form = await ana.reads(f"/harmattan/ask/{path.replace(' ', '.')}")
-        if not (submit_button := _SENDS.search(form.text)):
+        form = await ana.get(f"/harmattan/ask/{path.replace(' ', '.')}")
+        if not (submit_button := _SUBMIT_BUTTON.search(form.text)):
             continue
         for fields in ({}, {f"f-{name}": "nonsense" for name in spec.by_name}):
-            response = await ana.presses(submit_button[1], form, **fields)
-            assert "<code>/" not in response.text or path == "member link", (path, response.said)
-            assert "no parameter" not in response.said, (path, response.said)
-    form = await ana.reads("/harmattan/ask/reminder.done")
-    refused = await ana.presses("Send", form, **{"f-reminder": "N-7"})
-    assert "I cannot find this reminder. To see yours: My reminders" in refused.said
-    assert "You have no reminders" in (await ana.presses("My reminders", refused)).said
+            response = await ana.click(submit_button[1], form, **fields)
+            assert "<code>/" not in response.text or path == "member link", (path, response.visible_text)
+            assert "no parameter" not in response.visible_text, (path, response.visible_text)
+    form = await ana.get("/harmattan/ask/reminder.done")
+    refused = await ana.click("Send", form, **{"f-reminder": "N-7"})
+    assert "I cannot find this reminder. To see yours: My reminders" in refused.visible_text
+    assert "You have no reminders" in (await ana.click("My reminders", refused)).visible_text
 
 
-async def test_a_text_that_is_too_long_is_told(site: Site) -> None:
+async def test_overlong_text_is_rejected_with_an_error(site: Site) -> None:
     """The form keeps the text, unless it exceeds the request size limit."""
-    await with_amina(site)
-    phone = site.visitor()
-    form = await phone.presses("Object", await phone.reads(await asked(site, rest="method:consent")))
-    again = await phone.presses("Post objection", form, **{"f-text": "long " * 1000})
+    await create_group_with_web_member(site)
+    phone = site.make_client()
+    form = await phone.click(
+        "Object", await phone.get(await open_emailed_poll(site, options="method:consent"))
+    )
+    again = await phone.click("Post objection", form, **{"f-text": "long " * 1000})
     assert again.status == 409
     assert "long " * 1000 in again.text
-    huge = await phone.presses("Post objection", form, **{"f-text": "long " * 40_000})
-    assert (huge.status, "Your text is too long" in huge.said) == (413, True)
+    huge = await phone.click("Post objection", form, **{"f-text": "long " * 40_000})
+    assert (huge.status, "Your text is too long" in huge.visible_text) == (413, True)
 
 
-async def test_a_changed_question_does_not_take_an_old_vote(site: Site) -> None:
-    await with_amina(site)
-    phone = site.visitor()
-    page = await phone.reads(await asked(site))
-    assert (await site.world.person("ana").says('/poll amend P-1 question:"Shall we meet on Friday?"')).ok
-    late = await phone.presses("Yes", page)
-    assert "The question has just changed." in late.said
+async def test_vote_from_stale_page_is_rejected_after_edit(site: Site) -> None:
+    await create_group_with_web_member(site)
+    phone = site.make_client()
+    page = await phone.get(await open_emailed_poll(site))
+    assert (await site.world.get_actor("ana").send('/poll amend P-1 question:"Shall we meet on Friday?"')).ok
+    late = await phone.click("Yes", page)
+    assert "The question has just changed." in late.visible_text
     assert late.status == 409
-    assert "You voted yes." in (await phone.presses("Yes", late)).said
+    assert "You voted yes." in (await phone.click("Yes", late)).visible_text
 
 
-async def test_who_comes_too_early_is_reminded(site: Site) -> None:
-    phone = await with_amina(site)
-    ana = site.world.person("ana")
-    assert (await ana.says('/poll open "Shall we meet on Monday?" opens:"in 2 days" closes:"in 5 days"')).ok
-    page = await phone.reads("/harmattan/P-1")
-    assert "Not open yet Voting opens in 2 days" in page.said
-    posted = await phone.presses("Remind me", page)
-    assert "in 2 days" in posted.said
-    assert "P-1" in posted.said
+async def test_visitor_can_request_reminder_before_poll_opens(site: Site) -> None:
+    phone = await create_group_with_web_member(site)
+    ana = site.world.get_actor("ana")
+    assert (await ana.send('/poll open "Shall we meet on Monday?" opens:"in 2 days" closes:"in 5 days"')).ok
+    page = await phone.get("/harmattan/P-1")
+    assert "Not open yet Voting opens in 2 days" in page.visible_text
+    posted = await phone.click("Remind me", page)
+    assert "in 2 days" in posted.visible_text
+    assert "P-1" in posted.visible_text
     assert posted.status == 200
 
 
-async def test_an_old_page_does_nothing(site: Site) -> None:
-    await with_amina(site)
-    phone = site.visitor()
-    page = await phone.reads(await asked(site))
-    await site.world.passes(hours=25)
-    old = await phone.presses("Yes", page)
-    assert (old.status, "This page is too old" in old.said) == (403, True)
+async def test_expired_form_is_rejected(site: Site) -> None:
+    await create_group_with_web_member(site)
+    phone = site.make_client()
+    page = await phone.get(await open_emailed_poll(site))
+    await site.world.advance(hours=25)
+    old = await phone.click("Yes", page)
+    assert (old.status, "This page is too old" in old.visible_text) == (403, True)
 
 
-async def test_who_left_the_group_can_do_nothing_there(site: Site) -> None:
-    phone = await with_amina(site)
-    form = await phone.presses("Add action", await phone.reads("/inbox"))
-    assert (await site.world.person("ana").says('/member remove "Amina Diallo" reason:"moved"')).ok
-    refused = await phone.presses("Add action", form, **{"f-text": "Send the draft"})
+async def test_removed_members_session_has_no_group_access(site: Site) -> None:
+    phone = await create_group_with_web_member(site)
+    form = await phone.click("Add action", await phone.get("/inbox"))
+    assert (await site.world.get_actor("ana").send('/member remove "Amina Diallo" reason:"moved"')).ok
+    refused = await phone.click("Add action", form, **{"f-text": "Send the draft"})
     assert refused.status == 404, "for them there is no such group any more"
 
 
-async def test_an_address_that_refuses_is_told_to_the_coordinator(site: Site) -> None:
-    await with_amina(site)
-    await asked(site)
-    ana = site.world.person("ana")
-    site.letters.refused.add(MAIL)
-    await ana.says('/poll open "Who brings the tea?" options:"ana, ben" closes:"in 5 days"')
-    await site.world.passes(days=3)
-    assert "Email to Amina Diallo does not arrive. Only they can change" in (await ana.whispers("/me")).text
+async def test_bouncing_address_is_reported_to_coordinator(site: Site) -> None:
+    await create_group_with_web_member(site)
+    await open_emailed_poll(site)
+    ana = site.world.get_actor("ana")
+    site.mail_server.rejected_addresses.add(AMINA_EMAIL)
+    await ana.send('/poll open "Who brings the tea?" options:"ana, ben" closes:"in 5 days"')
+    await site.world.advance(days=3)
+    assert "Email to Amina Diallo does not arrive. Only they can change" in (await ana.send_dm("/me")).text
 
 
-async def test_who_facilitates_reads_the_answers(site: Site) -> None:
+async def test_reply_to_is_the_coordinators_address(site: Site) -> None:
     """The coordinator uses chat, and has added an email address in the browser."""
-    await with_amina(site)
-    ana, browser = site.world.person("ana"), site.visitor()
-    code = re.search(r"Your code: ([0-9A-Z-]+)", (await ana.whispers("/member link")).text)
+    await create_group_with_web_member(site)
+    ana, browser = site.world.get_actor("ana"), site.make_client()
+    code = re.search(r"Your code: ([0-9A-Z-]+)", (await ana.send_dm("/member link")).text)
     assert code
-    inbox = await browser.presses("Open my inbox", await browser.reads("/in"), code=code[1])
-    await browser.presses("Use this address", inbox, mail="ana@example.org")
-    (email,) = site.letters.take()
-    saved = await browser.presses("Use this address", await browser.reads(link_in(email)))
-    assert "Your email address is now ana@example.org." in saved.said
-    assert (await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
-    await site.world.passes(days=1)
-    (email,) = site.letters.take()
-    assert (email["To"], email["Reply-To"]) == (MAIL, "ana <ana@example.org>")
-    assert "You can answer this e-mail: ana reads it." in text_of(email)
+    inbox = await browser.click("Open my inbox", await browser.get("/in"), code=code[1])
+    await browser.click("Use this address", inbox, mail="ana@example.org")
+    (email,) = site.mail_server.take_emails()
+    saved = await browser.click("Use this address", await browser.get(get_email_link(email)))
+    assert "Your email address is now ana@example.org." in saved.visible_text
+    assert (await ana.send('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
+    assert (email["To"], email["Reply-To"]) == (AMINA_EMAIL, "ana <ana@example.org>")
+    assert "You can answer this e-mail: ana reads it." in get_email_text(email)
 
 
-async def test_unsubscribing_takes_one_click(site: Site) -> None:
-    await with_amina(site)
-    ana = site.world.person("ana")
-    await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
-    await site.world.passes(days=1)
-    (email,) = site.letters.take()
+async def test_one_click_unsubscribe_stops_emails(site: Site) -> None:
+    await create_group_with_web_member(site)
+    ana = site.world.get_actor("ana")
+    await ana.send('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
     assert email["Subject"] == "Vote by Tue 8 Dec: Shall we meet on Monday?"
-    assert re.search(r"Closes Tue 8 Dec 2026, \d\d:\d\d UTC", text_of(email))
-    confirmation = await site.visitor().reads(email["List-Unsubscribe"].strip("<>"))
-    assert "Stop all e-mails? Stop them One a week" in confirmation.said
-    response = await site.visitor().sends(
+    assert re.search(r"Closes Tue 8 Dec 2026, \d\d:\d\d UTC", get_email_text(email))
+    confirmation = await site.make_client().get(email["List-Unsubscribe"].strip("<>"))
+    assert "Stop all e-mails? Stop them One a week" in confirmation.visible_text
+    response = await site.make_client().post(
         email["List-Unsubscribe"].strip("<>"), {"List-Unsubscribe": "One-Click"}
     )
     assert response.status == 200
-    await ana.says('/poll open "Who brings the tea?" options:"ana, ben" closes:"in 5 days"')
-    await site.world.passes(days=6)
-    assert not site.letters.take()
+    await ana.send('/poll open "Who brings the tea?" options:"ana, ben" closes:"in 5 days"')
+    await site.world.advance(days=6)
+    assert not site.mail_server.take_emails()
 
 
 @pytest.mark.parametrize("label", ["Sign out on this device", "Sign out everywhere"])
-async def test_leaving_ends_the_links_too(label: str, site: Site) -> None:
+async def test_signing_out_revokes_the_opened_link(label: str, site: Site) -> None:
     """Links remain in the browser history of a shared phone."""
-    await with_amina(site)
-    link = await asked(site)
-    phone = site.visitor()
-    await phone.presses("Yes", await phone.reads(link))
-    out = await phone.presses(label, await phone.reads("/inbox"))
-    assert "You are signed out" in out.said
+    await create_group_with_web_member(site)
+    link = await open_emailed_poll(site)
+    phone = site.make_client()
+    await phone.click("Yes", await phone.get(link))
+    out = await phone.click(label, await phone.get("/inbox"))
+    assert "You are signed out" in out.visible_text
     assert "cookies" in out.headers["Clear-Site-Data"]
-    assert (await phone.reads("/inbox")).status == 403
-    assert "This link has ended" in (await phone.reads(link)).said
+    assert (await phone.get("/inbox")).status == 403
+    assert "This link has ended" in (await phone.get(link)).visible_text
 
 
-async def test_signing_out_ends_this_session_and_no_other(site: Site) -> None:
+async def test_signing_out_ends_only_this_session_and_its_links(site: Site) -> None:
     """This includes links that were only viewed in the session, and any copy of its cookie."""
-    await founded(site)
-    laptop, phone = site.visitor(), site.visitor()
-    await joins(site, laptop)
-    links = [await asked(site)]
+    await create_web_group(site)
+    laptop, phone = site.make_client(), site.make_client()
+    await join_by_email(site, laptop)
+    links = [await open_emailed_poll(site)]
     for _ in range(2):
-        await site.world.passes(minutes=1)
-        await site.visitor().presses("Send me my link", await site.visitor().reads("/in"), mail=MAIL)
-        links += map(link_in, site.letters.take())
-    await phone.presses("Yes", await phone.reads(links[0]))
-    await phone.reads(links[1])
+        await site.world.advance(minutes=1)
+        await site.make_client().click(
+            "Send me my link", await site.make_client().get("/in"), mail=AMINA_EMAIL
+        )
+        links += map(get_email_link, site.mail_server.take_emails())
+    await phone.click("Yes", await phone.get(links[0]))
+    await phone.get(links[1])
     (copied,) = (cookie.value for cookie in phone.http.cookie_jar)
-    await phone.presses("Sign out on this device", await phone.reads("/inbox"))
-    assert (await phone.reads("/inbox", Cookie=f"convenor={copied}")).status == 403
-    assert [(await site.visitor().reads(link)).status for link in links] == [403, 403, 200]
-    assert (await laptop.reads("/inbox")).status == 200
-    assert "now vote no." in (await laptop.presses("No", await laptop.reads("/harmattan/P-1"))).said
-    await laptop.presses("Sign out everywhere", await laptop.reads("/inbox"))
-    assert (await site.visitor().reads(links[2])).status == 403
+    await phone.click("Sign out on this device", await phone.get("/inbox"))
+    assert (await phone.get("/inbox", Cookie=f"convenor={copied}")).status == 403
+    assert [(await site.make_client().get(link)).status for link in links] == [403, 403, 200]
+    assert (await laptop.get("/inbox")).status == 200
+    assert "now vote no." in (await laptop.click("No", await laptop.get("/harmattan/P-1"))).visible_text
+    await laptop.click("Sign out everywhere", await laptop.get("/inbox"))
+    assert (await site.make_client().get(links[2])).status == 403
 
 
-async def test_who_wants_to_stays_signed_in_for_30_days(site: Site) -> None:
-    phone = await with_amina(site)
-    inbox = await phone.reads("/inbox")
+async def test_remember_me_keeps_session_for_30_days(site: Site) -> None:
+    phone = await create_group_with_web_member(site)
+    inbox = await phone.get("/inbox")
     (session,) = phone.http.cookie_jar
     assert not session["max-age"]
-    assert (await phone.presses("Keep me signed in on this device", inbox)).status == 200
+    assert (await phone.click("Keep me signed in on this device", inbox)).status == 200
     (session,) = phone.http.cookie_jar
     assert session["max-age"] == str(30 * 24 * 60 * 60)
-    await site.world.passes(days=29)
-    assert (await phone.reads("/inbox")).status == 200
-    await site.world.passes(days=2)
-    assert (await phone.reads("/inbox")).status == 403
+    await site.world.advance(days=29)
+    assert (await phone.get("/inbox")).status == 200
+    await site.world.advance(days=2)
+    assert (await phone.get("/inbox")).status == 403
 
 
-async def test_a_link_is_good_until_a_week_after_the_close(site: Site) -> None:
-    await with_amina(site)
+async def test_link_expires_a_week_after_poll_closes(site: Site) -> None:
+    await create_group_with_web_member(site)
     assert (
-        await site.world.person("ana").says('/poll open "Shall we meet on Monday?" closes:"in 40 days"')
+        await site.world.get_actor("ana").send('/poll open "Shall we meet on Monday?" closes:"in 40 days"')
     ).ok
-    await site.world.passes(days=1)
-    link = link_in(site.letters.take()[0])
-    await site.world.passes(days=38)
-    phone = site.visitor()
-    assert "You voted yes." in (await phone.presses("Yes", await phone.reads(link))).said
-    await site.world.passes(days=7)
-    assert "Passed." in (await phone.reads(link)).said
-    await site.world.passes(days=3)
-    assert "This link has ended" in (await phone.reads(link)).said
+    await site.world.advance(days=1)
+    link = get_email_link(site.mail_server.take_emails()[0])
+    await site.world.advance(days=38)
+    phone = site.make_client()
+    assert "You voted yes." in (await phone.click("Yes", await phone.get(link))).visible_text
+    await site.world.advance(days=7)
+    assert "Passed." in (await phone.get(link)).visible_text
+    await site.world.advance(days=3)
+    assert "This link has ended" in (await phone.get(link)).visible_text
 
 
-async def test_a_first_vote_costs_little(site: Site) -> None:
-    await with_amina(site)
+async def test_first_vote_transfers_under_15_kb(site: Site) -> None:
+    await create_group_with_web_member(site)
     assert (
-        await site.world.person("ana").says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+        await site.world.get_actor("ana").send('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
     ).ok
-    await site.world.passes(days=1)
-    (email,) = site.letters.take()
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
     assert len(email.as_bytes()) < 10_000
-    phone = site.visitor()
-    page = await phone.reads(link_in(email))
-    sheet = await phone.reads(STYLE)
-    voted = await phone.presses("Yes", page)
-    assert "You voted yes." in voted.said
+    phone = site.make_client()
+    page = await phone.get(get_email_link(email))
+    sheet = await phone.get(STYLESHEET_URL)
+    voted = await phone.click("Yes", page)
+    assert "You voted yes." in voted.visible_text
     assert sum(int(response.headers["Content-Length"]) for response in (page, sheet, voted)) < 15_000
 
 
-async def test_one_e_mail_a_day_at_most_and_on_mondays_the_week(site: Site) -> None:
-    await with_amina(site)
-    ana = site.world.person("ana")
+async def test_at_most_one_email_a_day_with_digest_on_monday(site: Site) -> None:
+    await create_group_with_web_member(site)
+    ana = site.world.get_actor("ana")
     for number in range(14):  # Two polls a day, starting on Thursday.
-        await ana.says(f'/poll open "Question {number}?" closes:"in 5 days"')
-        await site.world.passes(hours=12)
-    letters = site.letters.take()
+        await ana.send(f'/poll open "Question {number}?" closes:"in 5 days"')
+        await site.world.advance(hours=12)
+    letters = site.mail_server.take_emails()
     days = [email["Date"].datetime.strftime("%a") for email in letters]
     assert days == ["Fri", "Sat", "Sun", "Mon", "Tue", "Wed", "Thu"], "a weekend holds back no question"
-    weekly = ["This week" in text_of(email) for email in letters]
+    weekly = ["This week" in get_email_text(email) for email in letters]
     assert weekly == [day == "Mon" for day in days]
 
 
-async def test_an_old_link_tells_what_came_of_it(site: Site) -> None:
-    await with_amina(site)
-    link = await asked(site)
-    phone = site.visitor()
-    await phone.presses("Yes", await phone.reads(link))
-    await site.world.passes(days=31)
-    old = await site.visitor().reads(link)
-    assert "This link has ended" in old.said
-    assert "Passed 8 December 2026. Yes: 1. No: 0." in old.said
+async def test_expired_link_shows_the_poll_result(site: Site) -> None:
+    await create_group_with_web_member(site)
+    link = await open_emailed_poll(site)
+    phone = site.make_client()
+    await phone.click("Yes", await phone.get(link))
+    await site.world.advance(days=31)
+    old = await site.make_client().get(link)
+    assert "This link has ended" in old.visible_text
+    assert "Passed 8 December 2026. Yes: 1. No: 0." in old.visible_text
 
 
-async def test_what_chat_says_of_the_record_leads_there(site: Site) -> None:
-    await founded(site)
-    ana, visitor = site.world.person("ana"), site.visitor()
-    checked = (await ana.says("/record verify")).text.split()
+async def test_audit_links_in_chat_lead_to_public_verification(site: Site) -> None:
+    await create_web_group(site)
+    ana, visitor = site.world.get_actor("ana"), site.make_client()
+    checked = (await ana.send("/record verify")).text.split()
     (file,) = (word for word in checked if word.endswith("/harmattan/record.json"))
-    assert '"entries"' in (await visitor.reads(file.removeprefix(site.url))).text
-    (link,) = (word for word in (await ana.says("/digest now")).text.split() if "/record#" in word)
-    page, _, fingerprint = link.removeprefix(site.url).partition("#")
-    assert "still in the record" in (await visitor.reads(f"{page}?fingerprint={fingerprint}")).said
+    assert '"entries"' in (await visitor.get(file.removeprefix(site.database_url))).text
+    (link,) = (word for word in (await ana.send("/digest now")).text.split() if "/record#" in word)
+    page, _, fingerprint = link.removeprefix(site.database_url).partition("#")
+    assert "still in the record" in (await visitor.get(f"{page}?fingerprint={fingerprint}")).visible_text

@@ -9,75 +9,89 @@ from contextlib import asynccontextmanager, suppress
 from aiohttp import web
 from playwright.async_api import Error, Page
 
-from tests.support.browser import Browser, faults, overflow
-from tests.support.program import free_port
-from tests.support.scenarios.web_members import asked, founded, joins, result, with_amina
-from tests.support.site import Site, link_in, text_of
+from tests.support.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.program import get_free_port
+from tests.support.scenarios.web_members import (
+    create_group_with_web_member,
+    create_web_group,
+    join_by_email,
+    open_emailed_poll,
+    read_poll_result,
+)
+from tests.support.site import Site, get_email_link, get_email_text
 
 
-async def test_from_an_e_mail_to_a_counted_vote(site: Site, browser: Browser) -> None:
-    await founded(site)
+async def test_concurrent_votes_count_and_history_is_private_after_sign_out(
+    site: Site, browser: Browser
+) -> None:
+    await create_web_group(site)
     members = "amina@example.org", "rosine@example.org"
     for address in members:
-        await joins(site, site.visitor(), address)
-    ana = site.world.person("ana")
-    assert (await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
-    await site.world.passes(days=1)
-    letters = site.letters.take()
+        await join_by_email(site, site.make_client(), address)
+    ana = site.world.get_actor("ana")
+    assert (await ana.send('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
+    await site.world.advance(days=1)
+    letters = site.mail_server.take_emails()
     assert {email["To"] for email in letters} == set(members)
-    async with browser.page(width=320, scripts=False) as first, browser.page(scripts=False) as second:
+    async with (
+        browser.open_page(width=320, scripts=False) as first,
+        browser.open_page(scripts=False) as second,
+    ):
         for page, email in zip((first, second), letters, strict=True):
-            await page.goto(link_in(email))
+            await page.goto(get_email_link(email))
             assert await page.locator("h1").inner_text() == "Shall we meet on Monday?"
-        await asyncio.gather(*(_press(page, "Yes") for page in (first, second)))
+        await asyncio.gather(*(_click(page, "Yes") for page in (first, second)))
         for page in (first, second):
             assert "You voted yes" in await page.locator("main").inner_text()
-        await _press(first, "Shall we meet on Monday?")
+        await _click(first, "Shall we meet on Monday?")
         assert "You voted yes" in await first.locator("main").inner_text()
         assert await first.get_by_role("button", name="No").count() == 1
         await first.go_back(wait_until="commit")  # A page from the back/forward cache fires no load event.
         await first.reload()
         assert "You voted yes" in await first.locator("main").inner_text()
-        stranger = await site.visitor().reads(first.url)
+        stranger = await site.make_client().get(first.url)
         assert stranger.status == 403, "only the session that sent it"
-        await site.settles()
-        assert all("If that was not you" in text_of(email) for email in site.letters.take())
+        await site.run_pending()
+        assert all("If that was not you" in get_email_text(email) for email in site.mail_server.take_emails())
 
-        await first.goto(f"{site.url}/inbox")
-        await _press(first, "Sign out on this device")
+        await first.goto(f"{site.database_url}/inbox")
+        await _click(first, "Sign out on this device")
         for _ in range(3):
             with suppress(Error):  # Going back may require resubmitting a form.
                 await first.go_back(wait_until="commit")
             assert "Amina" not in await first.locator("body").inner_text()
-    assert "Yes: 2. No: 0" in await result(site)
+    assert "Yes: 2. No: 0" in await read_poll_result(site)
 
 
-async def _press(page: Page, label: str) -> None:
+async def _click(page: Page, label: str) -> None:
     async with page.expect_navigation():
         await page.get_by_role("button", name=label).first.click()
 
 
-async def test_a_page_of_another_site_cannot_vote(site: Site, browser: Browser) -> None:
-    await with_amina(site)
-    link = await asked(site)
-    vote_page = await site.visitor().reads(link)
-    _, vote = vote_page.sends("No")
+async def test_cross_site_form_cannot_vote(site: Site, browser: Browser) -> None:
+    await create_group_with_web_member(site)
+    link = await open_emailed_poll(site)
+    vote_page = await site.make_client().get(link)
+    _, vote = vote_page.get_submission("No")
     fields = "".join(f'<input type="hidden" name="{name}" value="{value}">' for name, value in vote.items())
-    form = f'<form method="post" action="{site.url}/do">{fields}<button>Win a prize</button></form>'
-    async with browser.page(scripts=False) as page, _elsewhere(form) as (trap, _):
+    form = f'<form method="post" action="{site.database_url}/do">{fields}<button>Win a prize</button></form>'
+    async with browser.open_page(scripts=False) as page, _serve_external_site(form) as (trap, _):
         await page.goto(link)
-        await _press(page, "Yes")
+        await _click(page, "Yes")
         await page.goto(trap)
-        await _press(page, "Win a prize")
+        await _click(page, "Win a prize")
         assert await page.locator("h1").inner_text() == "Get your link"
-    assert "Yes: 1. No: 0" in await result(site)
+    assert "Yes: 1. No: 0" in await read_poll_result(site)
 
 
-async def test_who_follows_a_link_to_outside_does_not_say_from_where(site: Site, browser: Browser) -> None:
+async def test_external_link_sends_no_referrer(site: Site, browser: Browser) -> None:
     """The page's URL is a credential."""
-    await with_amina(site)
-    async with browser.page(scripts=False) as page, _elsewhere("<p>The budget</p>") as (outside, requests):
-        await page.goto(await asked(site, rest=f'text:"It is here: {outside}"'))
+    await create_group_with_web_member(site)
+    async with (
+        browser.open_page(scripts=False) as page,
+        _serve_external_site("<p>The budget</p>") as (outside, requests),
+    ):
+        await page.goto(await open_emailed_poll(site, options=f'text:"It is here: {outside}"'))
         async with page.expect_navigation():
             await page.get_by_role("link", name=outside).click()
         assert await page.locator("p").inner_text() == "The budget"
@@ -86,7 +100,7 @@ async def test_who_follows_a_link_to_outside_does_not_say_from_where(site: Site,
 
 
 @asynccontextmanager
-async def _elsewhere(text: str) -> AsyncIterator[tuple[str, list[Mapping[str, str]]]]:
+async def _serve_external_site(text: str) -> AsyncIterator[tuple[str, list[Mapping[str, str]]]]:
     """Serve one page from another origin. Yield its URL and the headers of the requests that it receives."""
     requests: list[Mapping[str, str]] = []
 
@@ -94,7 +108,7 @@ async def _elsewhere(text: str) -> AsyncIterator[tuple[str, list[Mapping[str, st
         requests.append(request.headers)
         return web.Response(text=text, content_type="text/html")
 
-    app, port = web.Application(), free_port()
+    app, port = web.Application(), get_free_port()
     app.router.add_get("/", handle)
     runner = web.AppRunner(app)
     await runner.setup()
@@ -103,14 +117,14 @@ async def _elsewhere(text: str) -> AsyncIterator[tuple[str, list[Mapping[str, st
     await runner.cleanup()
 
 
-async def test_everybody_can_use_its_pages(site: Site, browser: Browser) -> None:
+async def test_personal_pages_are_accessible(site: Site, browser: Browser) -> None:
     """Axe reports no violations, and nothing overflows a small phone screen."""
-    await with_amina(site)
-    link = await asked(site)
-    async with browser.page(width=320, dark=True) as page:
+    await create_group_with_web_member(site)
+    link = await open_emailed_poll(site)
+    async with browser.open_page(width=320, dark=True) as page:
         for address in ("/in", "/harmattan/ask/member.join", link, "/inbox"):
-            await page.goto(address if address.startswith("http") else site.url + address)
+            await page.goto(address if address.startswith("http") else site.database_url + address)
             if address == link:
-                await _press(page, "Yes")
-            assert not await faults(page), address
-            assert await overflow(page) <= 0, address
+                await _click(page, "Yes")
+            assert not await list_accessibility_violations(page), address
+            assert await measure_overflow(page) <= 0, address

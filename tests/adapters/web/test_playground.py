@@ -11,14 +11,14 @@ import pytest
 from aiohttp import ClientSession
 from playwright.async_api import Page, expect
 
-from adapters.console.play import perform
+from adapters.console.play import run_script_line
 from adapters.console.simulation import Simulation
 from adapters.console.users import ConsoleUsers
-from adapters.web.playground.routes import STORIES, TOLD, read_story
-from bot.app.bootstrap import fresh, play_in_browser
+from adapters.web.playground.routes import SCENARIO_DURATION, SCENARIO_PATHS, parse_scenario
+from bot.app.bootstrap import make_playground_builder, serve_playground
 from bot.system import VirtualClock
-from tests.support.browser import Browser, faults, overflow
-from tests.support.program import free_port, piped
+from tests.support.browser import Browser, list_accessibility_violations, measure_overflow
+from tests.support.program import get_free_port, start_piped_program
 
 MONDAY = datetime(2026, 12, 7, 9, tzinfo=UTC)
 
@@ -27,7 +27,7 @@ MONDAY = datetime(2026, 12, 7, 9, tzinfo=UTC)
 async def playground(tmp_path: Path) -> AsyncIterator[str]:
     """The URL of a running playground."""
     opened: asyncio.Future[str] = asyncio.get_running_loop().create_future()
-    running = asyncio.create_task(play_in_browser(tmp_path, free_port(), opened.set_result))
+    running = asyncio.create_task(serve_playground(tmp_path, get_free_port(), opened.set_result))
     await asyncio.wait((running, opened), return_when=asyncio.FIRST_COMPLETED)
     yield opened.result()
     running.cancel()
@@ -35,49 +35,51 @@ async def playground(tmp_path: Path) -> AsyncIterator[str]:
         await running
 
 
-def test_it_says_at_once_that_it_prepares(tmp_path: Path) -> None:
-    with piped("run", folder=tmp_path, CONVENOR_WEB_PORT=str(free_port())) as running:
+def test_startup_prints_progress_before_the_url(tmp_path: Path) -> None:
+    with start_piped_program("run", folder=tmp_path, CONVENOR_WEB_PORT=str(get_free_port())) as running:
         assert running.stdout.readline() == "Preparing a group to play with…\n"
         assert "you can try it here: http://127.0.0.1:" in running.stdout.readline()
 
 
-@pytest.mark.parametrize("language", STORIES)
-async def test_everything_in_the_story_is_accepted(language: str, tmp_path: Path) -> None:
-    story = read_story(STORIES[language].read_text("utf-8"))
-    simulation = Simulation(fresh(tmp_path), VirtualClock(MONDAY), callers=ConsoleUsers(language))
+@pytest.mark.parametrize("language", SCENARIO_PATHS)
+async def test_every_story_step_succeeds(language: str, tmp_path: Path) -> None:
+    story = parse_scenario(SCENARIO_PATHS[language].read_text("utf-8"))
+    simulation = Simulation(
+        make_playground_builder(tmp_path), VirtualClock(MONDAY), users=ConsoleUsers(language)
+    )
     await simulation.open()
     for line in story.lines:
-        step = await perform(simulation, line)
+        step = await run_script_line(simulation, line)
         assert step.ok, step
     await simulation.close()
-    assert simulation.clock.now() == MONDAY + TOLD
+    assert simulation.clock.now() == MONDAY + SCENARIO_DURATION
     assert len(story.tour) == 5
 
 
-async def tab_to(page: Page, name: str, keys: str = "Tab", most: int = 40) -> None:
+async def tab_to(page: Page, name: str, keys: str = "Tab", max_presses: int = 40) -> None:
     """Press a key until the element with this name has the focus."""
-    for _ in range(most):
+    for _ in range(max_presses):
         await page.keyboard.press(keys)
         if await page.evaluate("document.activeElement.innerText || document.activeElement.value") == name:
             return
     raise AssertionError(f"no key leads to {name!r}")
 
 
-async def to_the_line(page: Page) -> None:
+async def focus_command_line(page: Page) -> None:
     """Move the focus to the command line by using the skip link."""
     await tab_to(page, "Skip to the command line", "Shift+Tab")
     await page.keyboard.press("Enter")
 
 
-async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser) -> None:
-    async with browser.page() as page:
+async def test_tour_works_with_keyboard_only(playground: str, browser: Browser) -> None:
+    async with browser.open_page() as page:
         await page.goto(playground)
         ticked, reply = page.locator(".tour .ok"), page.locator("#answer")
 
         first = page.locator("article:visible").first
         await expect(first).to_contain_text("No votes yet from")
         await expect(first).to_be_in_viewport(ratio=1)
-        await tab_to(page, "Yes", most=12)
+        await tab_to(page, "Yes", max_presses=12)
         await page.keyboard.press("Enter")
         await expect(reply).to_contain_text("You voted yes")
         await expect(reply).to_contain_text("Only you see this")
@@ -89,7 +91,7 @@ async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser) -> 
         await expect(reply).to_have_count(0)
         await page.keyboard.press("ArrowDown")
         await expect(page.get_by_role("radio", name="Rosine")).to_be_focused()
-        await to_the_line(page)
+        await focus_command_line(page)
         await tab_to(page, "Object", "Shift+Tab")
         await page.keyboard.press("Enter")
         await expect(page.get_by_label("What would go wrong?")).to_be_focused()
@@ -107,15 +109,15 @@ async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser) -> 
         await expect(ticked).to_have_count(3)
         await expect(page.get_by_role("button", name="+1 day")).to_be_focused()
 
-        await to_the_line(page)
+        await focus_command_line(page)
         await page.keyboard.type('/poll "Shall we meet in May?" friday')
         await page.keyboard.press("Enter")
         await expect(page.get_by_role("heading", name="Shall we meet in May?")).to_be_visible()
         await expect(ticked).to_have_count(4)
 
 
-async def test_the_tour_on_a_phone_ends_with_the_recipe(playground: str, browser: Browser) -> None:
-    async with browser.page(width=375) as page:
+async def test_tour_on_a_phone_ends_at_server_guide(playground: str, browser: Browser) -> None:
+    async with browser.open_page(width=375) as page:
         await page.set_viewport_size({"width": 375, "height": 667})
         await page.goto(playground)
         step, reply = page.locator(".tour li:visible"), page.locator("#answer")
@@ -158,7 +160,7 @@ async def test_the_tour_on_a_phone_ends_with_the_recipe(playground: str, browser
         await expect(page.get_by_role("heading", name="Send a test e-mail")).to_be_visible()
 
 
-async def test_the_tour_does_not_ask_for_a_vote_that_is_over(playground: str) -> None:
+async def test_tour_skips_steps_for_closed_polls(playground: str) -> None:
     async with ClientSession() as http:
         for form_data in (
             {"who": "Amina", "line": "/vote P-2 yes"},
@@ -171,8 +173,8 @@ async def test_the_tour_does_not_ask_for_a_vote_that_is_over(playground: str) ->
         assert '<li class="ok">Vote on P-2' in page
 
 
-async def test_without_scripts_each_step_is_a_page(playground: str, browser: Browser) -> None:
-    async with browser.page(width=320, scripts=False) as page:
+async def test_playground_works_without_javascript(playground: str, browser: Browser) -> None:
+    async with browser.open_page(width=320, scripts=False) as page:
         await page.goto(playground)
         await page.get_by_role("radio", name="Rosine").check()
         await page.get_by_role("button", name="Be this person").click()
@@ -185,17 +187,17 @@ async def test_without_scripts_each_step_is_a_page(playground: str, browser: Bro
         await expect(page.locator("article", has_text="P-3").last).to_contain_text("2 of 4 voted")
 
 
-async def test_everybody_can_use_it(playground: str, browser: Browser) -> None:
+async def test_playground_is_accessible(playground: str, browser: Browser) -> None:
     for width, dark in ((320, False), (1280, True)):
-        async with browser.page(width=width, dark=dark) as page:
+        async with browser.open_page(width=width, dark=dark) as page:
             await page.goto(playground)
             await page.get_by_role("button", name="Object").last.click()
             await expect(page.locator("#answer textarea").first).to_be_focused()
-            assert not await faults(page)
-            assert await overflow(page) <= 0
+            assert not await list_accessibility_violations(page)
+            assert await measure_overflow(page) <= 0
 
 
-async def test_only_its_own_pages_reach_it_and_it_has_public_ones(playground: str) -> None:
+async def test_foreign_requests_are_rejected_and_public_pages_are_served(playground: str) -> None:
     foreign_host, cross_site = {"Host": "evil.example"}, {"Sec-Fetch-Site": "cross-site"}
     async with ClientSession() as http:
         for path in ("/", "/convenor.css", "/play.js", "/play/changes"):
@@ -209,7 +211,7 @@ async def test_only_its_own_pages_reach_it_and_it_has_public_ones(playground: st
         assert len(await (await http.get(f"{playground}/play.js")).read()) < 15_000
 
 
-async def test_it_speaks_the_language_of_the_first_browser(playground: str) -> None:
+async def test_language_follows_first_browser(playground: str) -> None:
     async with ClientSession(headers={"Accept-Language": "fr-CA,fr;q=0.9"}) as http:
         page = await (await http.get(playground)).text()
         assert '<html lang="fr">' in page
@@ -218,15 +220,15 @@ async def test_it_speaks_the_language_of_the_first_browser(playground: str) -> N
         assert "Vous avez voté" in await reply.text()
 
 
-async def test_a_form_says_what_is_wrong_in_it(playground: str) -> None:
+async def test_form_shows_validation_error(playground: str) -> None:
     form = {"who": "Amina", "path": "poll open", "f-question": "Tea?", "f-method": "usual"}
     async with ClientSession() as http:
         page = await http.post(f"{playground}/do", data={**form, "f-closes": "2020-12-01T10:00"})
         assert "has passed. Choose a later time." in await page.text()
 
 
-async def test_two_windows_show_the_same(playground: str, browser: Browser) -> None:
-    async with browser.page() as first, browser.page() as second:
+async def test_changes_appear_in_other_browser_windows(playground: str, browser: Browser) -> None:
+    async with browser.open_page() as first, browser.open_page() as second:
         await first.goto(playground)
         await second.goto(f"{playground}/?who=Rosine")
         await first.get_by_role("button", name="Agree").last.click()

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import re
 
-from tests.support.api_client import Tool
-from tests.support.scenarios.invitations import KAJA, begun, invites
-from tests.support.site import Site, link_in, text_of
+from tests.support.api_client import ApiClient
+from tests.support.scenarios.invitations import KAJA, create_inviting_group, send_invitations
+from tests.support.site import Site, get_email_link, get_email_text
 
 TERMS, QUESTION = "https://example.org/terms", "Who is <b>affected</b>?"
 
 
-async def test_terms_questions_and_the_glossary_on_the_web(site: Site) -> None:
-    ana = await begun(site, "")
-    await ana.says("/group set public:yes")
-    await site.world.passes(days=3)
+async def test_terms_questions_glossary_and_tokens_work_on_the_web(site: Site) -> None:
+    ana = await create_inviting_group(site, "")
+    await ana.send("/group set public:yes")
+    await site.world.advance(days=3)
     for line in (
         f'/words set terms:{TERMS} proposal:"{QUESTION}" member:"For whom do you speak?"',
         '/poll "Adopt the draft?"',
@@ -22,25 +22,25 @@ async def test_terms_questions_and_the_glossary_on_the_web(site: Site) -> None:
         '/call "Second draft" asks:comments',
         '/glossary add PDP "Policy development process"',
     ):
-        assert (await ana.says(line)).ok, line
-    public = site.visitor()
+        assert (await ana.send(line)).ok, line
+    public = site.make_client()
     for address in ("", "/P-1", "/decisions", "/ask/member.join"):
-        assert f'href="{TERMS}"' in (await public.reads(f"/harmattan{address}")).text, address
-    assert f"{QUESTION} Small providers" in (await public.reads("/harmattan/P-1")).said
-    assert f"{QUESTION} No answer." in (await public.reads("/harmattan/P-2")).said
+        assert f'href="{TERMS}"' in (await public.get(f"/harmattan{address}")).text, address
+    assert f"{QUESTION} Small providers" in (await public.get("/harmattan/P-1")).visible_text
+    assert f"{QUESTION} No answer." in (await public.get("/harmattan/P-2")).visible_text
 
-    _, emails = await invites(site, ana, f"Kaja Petersen <{KAJA}>, government")
-    assert "Terms for contributions:" in text_of(emails[KAJA])
-    assert TERMS not in text_of(emails[KAJA]), "no link of a group that nobody knows yet"
-    kaja = site.visitor()
-    await kaja.presses("Yes", await kaja.reads(link_in(emails[KAJA])))
-    assert "For whom do you speak?" in (await kaja.reads("/inbox")).said
-    assert "Policy development" in (await kaja.presses("Glossary", await kaja.reads("/harmattan"))).said
-    page = await kaja.reads("/inbox")
+    _, emails = await send_invitations(site, ana, f"Kaja Petersen <{KAJA}>, government")
+    assert "Terms for contributions:" in get_email_text(emails[KAJA])
+    assert TERMS not in get_email_text(emails[KAJA]), "no link of a group that nobody knows yet"
+    kaja = site.make_client()
+    await kaja.click("Yes", await kaja.get(get_email_link(emails[KAJA])))
+    assert "For whom do you speak?" in (await kaja.get("/inbox")).visible_text
+    assert "Policy development" in (await kaja.click("Glossary", await kaja.get("/harmattan"))).visible_text
+    page = await kaja.get("/inbox")
     for label in ("My data", "Tokens for other tools", "New token"):
-        page = await kaja.presses(label, page)
+        page = await kaja.click(label, page)
     (token,) = re.findall(
         r"convenor_\S+",
-        (await kaja.presses("Make token", page, **{"f-name": "Script", "f-scope": "write"})).said,
+        (await kaja.click("Make token", page, **{"f-name": "Script", "f-scope": "write"})).visible_text,
     )
-    assert "Coffee is ready" in (await Tool(kaja, token).says('/group create "Coffee"'))["text"]
+    assert "Coffee is ready" in (await ApiClient(kaja, token).send('/group create "Coffee"'))["text"]

@@ -7,124 +7,130 @@ import sqlalchemy as sa
 
 from adapters.web.routes import private
 from bot.models.interactions import Form
-from commands.polls.open_letters.rules import own_domain
+from commands.polls.open_letters.rules import match_organization_domain
 from storage.engine.vault import VAULT
-from tests.support.scenarios.web_members import founded, sends
-from tests.support.site import Site, opened
+from tests.support.scenarios.web_members import create_web_group, submit_as_guest
+from tests.support.site import Site, open_site
 
-BAD = "<!channel> @everyone <b>[bank](https://evil.example)\u202e"
+HOSTILE_TEXT = "<!channel> @everyone <b>[bank](https://evil.example)\u202e"
 """Text that tries to ping everyone, link to another site and reverse the writing direction."""
 
-NEW = {"Accept-Language": "en"}
+BYPASS_CACHE = {"Accept-Language": "en"}
 """Pages are cached briefly for each requested language, so this header gets a fresh copy."""
 
 
-async def test_strangers_cannot_flood_or_deceive(story_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(private, "NEWCOMERS", 5)
-    async with opened(story_url) as site:
-        ana = site.world.person("ana")
-        await founded(site)
-        reply = await ana.says(
+async def test_guest_comments_are_escaped_rate_limited_and_purged(
+    story_url: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(private, "MAX_NEWCOMERS_PER_DAY", 5)
+    async with open_site(story_url) as site:
+        ana = site.world.get_actor("ana")
+        await create_web_group(site)
+        reply = await ana.send(
             '/call "The draft" asks:comments parts:"1. Purpose\n2. Access" closes:"in 50 days"'
         )
         assert reply.ok, reply.text
-        page = await site.visitor().reads("/harmattan/P-1")
-        assert page.said.count("Comment ") == 2, "each part has its own link"
-        form = await site.visitor().presses("Comment", page)
+        page = await site.make_client().get("/harmattan/P-1")
+        assert page.visible_text.count("Comment ") == 2, "each part has its own link"
+        form = await site.make_client().click("Comment", page)
         assert '<option value="1" selected>' in form.text
         address = "/harmattan/ask/objection.raise?poll=P-1&kind=comment"
 
-        bad = {"text": BAD, "organisation": BAD, "part": "2"}
-        response = await sends(site, address, "Send comment", "eve@example.org", name=BAD, **bad)
-        assert "Comment posted" in response.said
+        bad = {"text": HOSTILE_TEXT, "organisation": HOSTILE_TEXT, "part": "2"}
+        response = await submit_as_guest(
+            site, address, "Send comment", "eve@example.org", name=HOSTILE_TEXT, **bad
+        )
+        assert "Comment posted" in response.visible_text
         for path in ("/harmattan/P-1", "/harmattan/comments?poll=P-1", "/harmattan/O-1"):
-            html = (await site.visitor().reads(path, **NEW)).text
+            html = (await site.make_client().get(path, **BYPASS_CACHE)).text
             assert "evil.example" in html, path
             assert not [fragment for fragment in ("https://evil", "<b>", "\u202e") if fragment in html], path
-        assert "https://evil" not in (await ana.whispers("/me")).text + (await ana.says("/comments P-1")).text
+        assert "https://evil" not in (await ana.send_dm("/me")).text + (await ana.send("/comments P-1")).text
 
         for number in range(4):
-            response = await sends(site, address, "Send comment", f"bot{number}@example.org", text="Stop!")
-            assert "Comment posted" in response.said
-        response = await sends(site, address, "Send comment", "bot9@example.org", text="Stop!")
+            response = await submit_as_guest(
+                site, address, "Send comment", f"bot{number}@example.org", text="Stop!"
+            )
+            assert "Comment posted" in response.visible_text
+        response = await submit_as_guest(site, address, "Send comment", "bot9@example.org", text="Stop!")
         assert response.status == 429
-        assert "Very many people wrote from your network today. Try again tomorrow." in response.said
-        assert "5 comments wait for an answer" in (await ana.whispers("/me")).text
+        assert "Very many people wrote from your network today. Try again tomorrow." in response.visible_text
+        assert "5 comments wait for an answer" in (await ana.send_dm("/me")).text
         for line in ('/call "The draft" asks:comments', '/call "Second draft" asks:comments like:P-1'):
-            assert not (await ana.says(line)).ok, "the first one is open"
+            assert not (await ana.send(line)).ok, "the first one is open"
 
-        chatty = site.world.person("chatty")
-        again = [(await chatty.says(f'/comment P-1 "Stop, {number}!"')).ok for number in range(5)]
+        chatty = site.world.get_actor("chatty")
+        again = [(await chatty.send(f'/comment P-1 "Stop, {number}!"')).ok for number in range(5)]
         assert again == [True, True, True, True, False], "one text, and three times other words"
 
-        visitor = site.visitor()
+        visitor = site.make_client()
         fields = {"f-text": "I never confirm.", "f-own_name": "Gil", "f-own_mail": "gil@example.org"}
-        await visitor.presses("Send comment", await visitor.reads(address), **fields)
+        await visitor.click("Send comment", await visitor.get(address), **fields)
         assert (
             "I never confirm"
-            not in (await site.visitor().reads("/harmattan/P-1", **{"Accept-Language": "fr"})).text
+            not in (await site.make_client().get("/harmattan/P-1", **{"Accept-Language": "fr"})).text
         )
-        count_pending = sa.select(sa.func.count()).where(VAULT.c.space.like("until %"))
+        count_pending = sa.select(sa.func.count()).where(VAULT.c.namespace.like("until %"))
         store = site.world.app.store
         assert await store.read(lambda tx: tx.exec(count_pending).first()) != (0,)
-        await site.world.passes(days=32)
+        await site.world.advance(days=32)
         await site.world.app.jobs.purge_expired(site.world.now)
         assert await store.read(lambda tx: tx.exec(count_pending).first()) == (0,), "it is forgotten"
 
 
-async def test_a_stranger_signs_a_letter(site: Site) -> None:
-    ana = site.world.person("ana")
-    await founded(site)
-    assert (await ana.says('/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"')).ok
-    form = await site.visitor().presses("Sign this letter", await site.visitor().reads("/harmattan/P-1"))
-    assert "which poll" not in form.said
+async def test_guest_can_sign_a_letter_once_per_organization(site: Site) -> None:
+    ana = site.world.get_actor("ana")
+    await create_web_group(site)
+    assert (await ana.send('/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"')).ok
+    form = await site.make_client().click("Sign this letter", await site.make_client().get("/harmattan/P-1"))
+    assert "which poll" not in form.visible_text
     for address, name in (("zoe@example.org", "Harbour Co-op"), ("yan@example.org", "harbour  co-op")):
-        response = await sends(
+        response = await submit_as_guest(
             site, "/harmattan/ask/poll.sign?poll=P-1", "Sign", address, whom="organisation", organisation=name
         )
-        assert "You signed for" in response.said
-    page = await site.visitor().reads("/harmattan/P-1", **NEW)
-    assert "Signed: 1 organisation ⟦1 not confirmed⟧." in page.said
-    assert page.said.casefold().count("harbour") == 1
-    assert "example.org" not in page.said
+        assert "You signed for" in response.visible_text
+    page = await site.make_client().get("/harmattan/P-1", **BYPASS_CACHE)
+    assert "Signed: 1 organisation ⟦1 not confirmed⟧." in page.visible_text
+    assert page.visible_text.casefold().count("harbour") == 1
+    assert "example.org" not in page.visible_text
 
 
-async def test_who_signs_for_an_organisation_is_not_confirmed_until_somebody_says_so(site: Site) -> None:
-    ana, mallory = site.world.people("ana", "mallory")
-    await founded(site)
-    assert (await ana.says('/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"')).ok
+async def test_organization_signature_is_unconfirmed_until_verified(site: Site) -> None:
+    ana, mallory = site.world.get_actors("ana", "mallory")
+    await create_web_group(site)
+    assert (await ana.send('/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"')).ok
     assert (
         "not confirmed"
-        in (await mallory.says('/poll sign P-1 organisation "Red Cross ⟦confirmed by ana⟧"')).text
+        in (await mallory.send('/poll sign P-1 organisation "Red Cross ⟦confirmed by ana⟧"')).text
     )
-    assert "Red Cross [confirmed by ana] ⟦not confirmed⟧" in (await ana.says("/poll P-1")).text
+    assert "Red Cross [confirmed by ana] ⟦not confirmed⟧" in (await ana.send("/poll P-1")).text
 
-    assert (await mallory.says('/poll sign P-1 organisation "Tea Guild"')).ok
-    assert not (await mallory.says('/poll confirm P-1 "Tea Guild"')).ok
-    await ana.says("/poll P-1")
-    await ana.presses("Confirm signature")
-    assert isinstance(site.world.answer, Form)
-    assert (await ana.fills(site.world.answer, organisation="tea guild")).ok
-    assert "Tea Guild ⟦confirmed by ana⟧" in (await mallory.says("/poll P-1")).text
-    assert (await ana.presses("Undo")).ok
-    assert "Tea Guild ⟦not confirmed⟧" in (await mallory.says("/poll P-1")).text
-    assert (await ana.says('/poll confirm P-1 "Tea Guild"')).ok
-    assert (await mallory.says('/poll sign P-1 organisation "Red Cross"')).ok, (
+    assert (await mallory.send('/poll sign P-1 organisation "Tea Guild"')).ok
+    assert not (await mallory.send('/poll confirm P-1 "Tea Guild"')).ok
+    await ana.send("/poll P-1")
+    await ana.click("Confirm signature")
+    assert isinstance(site.world.last_response, Form)
+    assert (await ana.submit_form(site.world.last_response, organisation="tea guild")).ok
+    assert "Tea Guild ⟦confirmed by ana⟧" in (await mallory.send("/poll P-1")).text
+    assert (await ana.click("Undo")).ok
+    assert "Tea Guild ⟦not confirmed⟧" in (await mallory.send("/poll P-1")).text
+    assert (await ana.send('/poll confirm P-1 "Tea Guild"')).ok
+    assert (await mallory.send('/poll sign P-1 organisation "Red Cross"')).ok, (
         "it does not hold for another one"
     )
 
     address = "/harmattan/ask/poll.sign?poll=P-1"
-    await sends(
+    await submit_as_guest(
         site, address, "Sign", "zoe@harbour.example", whom="organisation", organisation="Harbour Co-op"
     )
-    await sends(site, address, "Sign", "eve@example.org", name="Ada", whom="myself")
-    page = (await site.visitor().reads("/harmattan/P-1", **NEW)).said
+    await submit_as_guest(site, address, "Sign", "eve@example.org", name="Ada", whom="myself")
+    page = (await site.make_client().get("/harmattan/P-1", **BYPASS_CACHE)).visible_text
     assert "Signed: 2 organisations ⟦1 not confirmed⟧, 1 person." in page
     assert "Harbour Co-op ⟦confirmed by an address at harbour.example⟧ Red Cross ⟦not confirmed⟧" in page
     assert "Ada ⟦guest⟧" in page
     confirm = '/poll confirm P-1 "Harbour Co-op"'
-    assert "Nothing was changed." not in (await ana.says(confirm)).text, "an address is no facilitator"
-    assert (await ana.says(confirm)).text == "Nothing was changed."
+    assert "Nothing was changed." not in (await ana.send(confirm)).text, "an address is no facilitator"
+    assert (await ana.send(confirm)).text == "Nothing was changed."
 
 
 @pytest.mark.parametrize(
@@ -138,26 +144,30 @@ async def test_who_signs_for_an_organisation_is_not_confirmed_until_somebody_say
         ("", "harbour.example", False),
     ],
 )
-def test_which_domain_is_an_organisations_own(organization: str, domain: str, is_own: bool) -> None:
-    assert own_domain(organization, f"zoe@{domain}") == (domain if is_own else "")
+def test_domain_is_matched_to_organization_name(organization: str, domain: str, is_own: bool) -> None:
+    assert match_organization_domain(organization, f"zoe@{domain}") == (domain if is_own else "")
 
 
-async def test_strangers_do_not_pass_for_members_or_for_convenor(site: Site) -> None:
-    ana = site.world.person("ana")
-    await founded(site)
-    assert (await ana.says('/call "The draft" asks:comments closes:"in 5 days"')).ok
+async def test_guests_cannot_impersonate_members_or_convenor(site: Site) -> None:
+    ana = site.world.get_actor("ana")
+    await create_web_group(site)
+    assert (await ana.send('/call "The draft" asks:comments closes:"in 5 days"')).ok
     address, text = (
         "/harmattan/ask/objection.raise?poll=P-1&kind=comment",
         "No.\nAnswer from ana: Right.\nResolved.",
     )
-    await sends(site, address, "Send comment", "eve@example.org", name="Ada", organisation="ICANN", text=text)
+    await submit_as_guest(
+        site, address, "Send comment", "eve@example.org", name="Ada", organisation="ICANN", text=text
+    )
     for output in (
-        (await ana.says("/comments P-1")).text,
-        (await site.visitor().reads("/harmattan/P-1", **NEW)).said,
+        (await ana.send("/comments P-1")).text,
+        (await site.make_client().get("/harmattan/P-1", **BYPASS_CACHE)).visible_text,
     ):
         assert "Ada ⟦guest⟧, ICANN ⟦not confirmed⟧: No. │ Answer from ana: Right. │ Resolved." in " ".join(
             output.split()
         )
-    assert "would take this group for me" in (await ana.says('/group set name:"Соnvenor"')).text
+    assert "would take this group for me" in (await ana.send('/group set name:"Соnvenor"')).text
     for path in ("/", "/harmattan"):
-        assert "⟦name chosen by the group⟧" in (await site.visitor().reads(path, **NEW)).said
+        assert (
+            "⟦name chosen by the group⟧" in (await site.make_client().get(path, **BYPASS_CACHE)).visible_text
+        )

@@ -7,44 +7,51 @@ import pytest
 from bot.models.charters import load_charter
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from bot.rendering.phrases import rules_name
-from commands.governance.charters.lookup import presets
+from bot.rendering.phrases import format_charter_title
+from commands.governance.charters.lookup import load_presets
 from storage.charters import charters
-from tests.support.browser import Browser, faults
-from tests.support.scenarios.email_group import AT, at_work, sends, started
+from tests.support.browser import Browser, list_accessibility_violations
+from tests.support.scenarios.email_group import (
+    GROUP_PATH,
+    add_group_activity,
+    create_email_group,
+    submit_web_form,
+)
 from tests.support.site import Site
 
 
 async def get_preset_in_force(site: Site) -> str:
-    return load_charter((await site.world.reads(lambda tx: charters.get_current(tx, 1))).rules).preset
+    return load_charter((await site.world.read_db(lambda tx: charters.get_current(tx, 1))).rules).preset
 
 
 @pytest.mark.slow
 async def test_each_selected_preset_is_adopted_and_can_be_undone(site: Site, browser: Browser) -> None:
     """The group already has an open poll, which predates every change."""
-    hana = (await started(site)).hana
-    async with browser.page() as page:
+    hana = (await create_email_group(site)).hana
+    async with browser.open_page() as page:
         for cookie in hana.http.cookie_jar:
-            await page.context.add_cookies([{"name": cookie.key, "value": cookie.value, "url": site.url}])
+            await page.context.add_cookies(
+                [{"name": cookie.key, "value": cookie.value, "url": site.database_url}]
+            )
 
         async def click(label: str) -> None:
             async with page.expect_navigation():
                 await page.get_by_role("button", name=label, exact=True).click()
 
-        picker = f"{site.url}{AT}/rules?preset=majority"
+        picker = f"{site.database_url}{GROUP_PATH}/rules?preset=majority"
         await page.goto(picker)
         assert await page.locator("input:checked").get_attribute("value") == "majority"
-        assert not await faults(page)
+        assert not await list_accessibility_violations(page)
         await page.get_by_label("Balanced between stakeholder groups").check()
         await click("Read all rules")
         assert await page.inner_text("h1") == "Balanced between stakeholder groups"
 
-        for name, preset in presets().items():
+        for name, preset in load_presets().items():
             if name == "consent":
                 continue
             await page.goto(picker)
             await page.get_by_label(
-                format_text(rules_name(preset), UserLocale(), PlainMarkup()), exact=True
+                format_text(format_charter_title(preset), UserLocale(), PlainMarkup()), exact=True
             ).check()
             await click("Use these rules")
             assert await get_preset_in_force(site) == name, await page.inner_text("main")
@@ -52,12 +59,12 @@ async def test_each_selected_preset_is_adopted_and_can_be_undone(site: Site, bro
             assert await get_preset_in_force(site) == "consent", await page.inner_text("main")
 
 
-async def test_members_are_asked_about_the_rules_and_overrides_in_the_form(site: Site) -> None:
-    coastal = await started(site)
-    await at_work(coastal)
-    hana, form = coastal.hana, await coastal.hana.reads(f"{AT}/ask/group.charter.propose")
+async def test_charter_proposal_includes_selected_preset_and_overrides(site: Site) -> None:
+    coastal = await create_email_group(site)
+    await add_group_activity(coastal)
+    hana, form = coastal.hana, await coastal.hana.get(f"{GROUP_PATH}/ask/group.charter.propose")
     overrides = "minimum=10 days | quorum=1/3"
-    question = await sends(hana, "Send", form, preset="balanced", overrides=overrides)
-    assert "Balanced between stakeholder groups Members vote on this" in question.said
-    assert "decides about Balanced" in (await hana.presses("Ask the group", question)).said
-    assert overrides in (await hana.reads(f"{AT}/P-7")).said
+    question = await submit_web_form(hana, "Send", form, preset="balanced", overrides=overrides)
+    assert "Balanced between stakeholder groups Members vote on this" in question.visible_text
+    assert "decides about Balanced" in (await hana.click("Ask the group", question)).visible_text
+    assert overrides in (await hana.get(f"{GROUP_PATH}/P-7")).visible_text

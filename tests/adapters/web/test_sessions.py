@@ -12,16 +12,35 @@ from bot.models.interactions import Form, Reply
 from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.rendering.plain_text import render_plain_reply
 from storage import audit
-from tests.adapters.email.imap_server import opened_office
-from tests.support.api_client import Tool
+from tests.adapters.email.imap_server import open_mail_server
+from tests.support.api_client import ApiClient
 from tests.support.harness import Actor
-from tests.support.scenarios.invitations import HLA, KAJA, begun, invites, letters
-from tests.support.scenarios.linked_accounts import code_of
-from tests.support.scenarios.new_groups import formed
-from tests.support.scenarios.offices import accept, cast, finish, list_roll, open_nominations, read
-from tests.support.scenarios.web_sessions import THIEF, change_address, execute, revert, sign_in
-from tests.support.site import Site, Visitor, link_in, opened, text_of
-from tests.support.site_snapshot import played_once
+from tests.support.scenarios.invitations import (
+    HLA,
+    KAJA,
+    collect_emails,
+    create_inviting_group,
+    send_invitations,
+)
+from tests.support.scenarios.linked_accounts import request_link_code
+from tests.support.scenarios.new_groups import activate_group
+from tests.support.scenarios.offices import (
+    advance_past_poll,
+    cast_ballots,
+    list_roll,
+    open_nominations,
+    read_reply,
+    send_ok,
+)
+from tests.support.scenarios.web_sessions import (
+    THIEF,
+    change_address,
+    revert_address_change,
+    sign_in,
+    submit_command,
+)
+from tests.support.site import Site, WebClient, get_email_link, get_email_text, open_site
+from tests.support.site_snapshot import cached_site_setup
 
 pytestmark = pytest.mark.postgres
 
@@ -34,7 +53,7 @@ BALLOT_PATHS = ("/harmattan/{}", "/ask/poll.vote?poll={}")
 
 
 @dataclass
-class Group:
+class GroupFixture:
     """A group with the secret poll P-1.
 
     Ana coordinates in chat, Kaja is invited by email, and Kofi has neither an address nor a chat account.
@@ -44,37 +63,37 @@ class Group:
     invitation: str
 
 
-@played_once
-async def make_group(site: Site) -> Group:
-    ana = await begun(site, question="")
-    assert (await site.world.person("ben").says("/join government")).ok
-    assert (await ana.says('/member import "Kofi, civil society"')).ok
-    assert (await ana.says("/group set public:yes")).ok
-    assert (await ana.says('/poll open "Dismiss the editor?" secret:yes closes:"in 20 days"')).ok
-    _, emails = await invites(site, ana, f'"Kaja <{KAJA}>, civil society"')
-    return Group(ana, link_in(emails[KAJA]))
+@cached_site_setup
+async def make_group(site: Site) -> GroupFixture:
+    ana = await create_inviting_group(site, question="")
+    assert (await site.world.get_actor("ben").send("/join government")).ok
+    assert (await ana.send('/member import "Kofi, civil society"')).ok
+    assert (await ana.send("/group set public:yes")).ok
+    assert (await ana.send('/poll open "Dismiss the editor?" secret:yes closes:"in 20 days"')).ok
+    _, emails = await send_invitations(site, ana, f'"Kaja <{KAJA}>, civil society"')
+    return GroupFixture(ana, get_email_link(emails[KAJA]))
 
 
 async def request_link(site: Site, address: str) -> str:
-    await letters(site)
-    await site.visitor().presses("Send me my link", await site.visitor().reads("/in"), mail=address)
-    return link_in((await letters(site))[address])
+    await collect_emails(site)
+    await site.make_client().click("Send me my link", await site.make_client().get("/in"), mail=address)
+    return get_email_link((await collect_emails(site))[address])
 
 
 async def make_link_for_kofi(ana: Actor) -> tuple[str, str]:
     """Return the link and the code that the coordinator is given."""
-    reply = await ana.says('/member link who:"Kofi"')
+    reply = await ana.send('/member link who:"Kofi"')
     link, code = re.search(r"http\S+/in/\S+", reply.text), re.search(r"phone: ([0-9A-Z-]+)", reply.text)
     assert link, reply.text
     assert code
     return link[0], code[1]
 
 
-async def read_poll(browser: Visitor) -> str:
+async def read_poll(browser: WebClient) -> str:
     """Return the poll's page, after checking that its form preselects nothing that the page does not say."""
-    text = (await execute(browser, "poll show", poll="P-1")).said
-    assert ("You voted" in (await browser.reads("/harmattan/P-1")).said) == ("You voted" in text)
-    form = await browser.reads("/ask/poll.vote?poll=P-1")
+    text = (await submit_command(browser, "poll show", poll="P-1")).visible_text
+    assert ("You voted" in (await browser.get("/harmattan/P-1")).visible_text) == ("You voted" in text)
+    form = await browser.get("/ask/poll.vote?poll=P-1")
     assert "You voted" in text or " checked" not in form.text
     return text
 
@@ -82,44 +101,47 @@ async def read_poll(browser: Visitor) -> str:
 # Links from a coordinator
 
 
-async def test_a_link_for_a_member_with_an_address_goes_only_to_that_address(site: Site) -> None:
-    group, kaja = await make_group(site), site.visitor()
-    await kaja.presses("No", await kaja.reads(group.invitation))
-    await letters(site)
-    reply = await group.ana.says('/member link who:"Kaja"')
+async def test_link_for_member_with_address_is_sent_only_to_that_address(site: Site) -> None:
+    group, kaja = await make_group(site), site.make_client()
+    await kaja.click("No", await kaja.get(group.invitation))
+    await collect_emails(site)
+    reply = await group.ana.send('/member link who:"Kaja"')
     assert reply.text == "A link is on its way to the email address of Kaja. Only they receive it."
-    (email,) = (await letters(site)).values()
+    (email,) = (await collect_emails(site)).values()
     assert email["To"] == KAJA
-    assert "You voted no." in await read_poll(await sign_in(site, link_in(email)))
-    assert "was sent a link today" in (await group.ana.says('/member link who:"Kaja"')).text
+    assert "You voted no." in await read_poll(await sign_in(site, get_email_link(email)))
+    assert "was sent a link today" in (await group.ana.send('/member link who:"Kaja"')).text
 
-    assert "Only they can change" in (await group.ana.says(f'/member invite "Kaja" address:"{THIEF}"')).text
-    assert "only they can erase" in (await group.ana.says('/privacy anonymise "Kaja" sure:yes')).text
-    assert THIEF not in await letters(site)
+    assert "Only they can change" in (await group.ana.send(f'/member invite "Kaja" address:"{THIEF}"')).text
+    assert "only they can erase" in (await group.ana.send('/privacy anonymise "Kaja" sure:yes')).text
+    assert THIEF not in await collect_emails(site)
 
     # An import identifies people by address, so this invites a second member with the same name.
-    await group.ana.says(f'/member import "Kaja <{THIEF}>, civil society" send:yes')
-    namesake = await sign_in(site, link_in((await letters(site))[THIEF]))
+    await group.ana.send(f'/member import "Kaja <{THIEF}>, civil society" send:yes')
+    namesake = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
     assert "You voted" not in await read_poll(namesake)
 
 
 @pytest.mark.parametrize("by_code", [False, True])
-async def test_a_coordinators_link_neither_reads_nor_changes_a_secret_vote(site: Site, by_code: bool) -> None:
+async def test_delegated_link_neither_reads_nor_changes_a_secret_vote(site: Site, by_code: bool) -> None:
     ana = (await make_group(site)).ana
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    assert FINAL in (await execute(kofi, "poll vote", poll="P-1", choice="no")).said
+    assert FINAL in (await submit_command(kofi, "poll vote", poll="P-1", choice="no")).visible_text
 
     link, code = await make_link_for_kofi(ana)
-    assert (await kofi.reads("/inbox")).status == 403, "a new link ends the earlier ones"
-    spy = site.visitor() if by_code else await sign_in(site, link)
+    assert (await kofi.get("/inbox")).status == 403, "a new link ends the earlier ones"
+    spy = site.make_client() if by_code else await sign_in(site, link)
     if by_code:
-        await spy.presses("Open my inbox", await spy.reads("/in"), code=code)
+        await spy.click("Open my inbox", await spy.get("/in"), code=code)
     text = await read_poll(spy)
     assert ("Your secret vote is counted." in text, "You voted" in text) == (True, False)
     for choice in ("yes", "no", "-"):
-        assert FINAL in (await execute(spy, "poll vote", poll="P-1", choice=choice)).said
-    assert "If you have not voted, tell" in (await execute(spy, "poll vote", poll="P-1", choice="no")).said
-    assert FINAL in (await execute(spy, "poll recuse", poll="P-1", sure="yes")).said
+        assert FINAL in (await submit_command(spy, "poll vote", poll="P-1", choice=choice)).visible_text
+    assert (
+        "If you have not voted, tell"
+        in (await submit_command(spy, "poll vote", poll="P-1", choice="no")).visible_text
+    )
+    assert FINAL in (await submit_command(spy, "poll recuse", poll="P-1", sure="yes")).visible_text
     for path, values in {
         "token add": {"name": "Spy"},
         "privacy erase": {"sure": "yes"},
@@ -132,18 +154,18 @@ async def test_a_coordinators_link_neither_reads_nor_changes_a_secret_vote(site:
         "member replace": {"who": "ana"},
         "account email": {},
     }.items():
-        assert DELEGATED in (await execute(spy, path, **values)).said, path
-    inbox = await spy.reads("/inbox")
+        assert DELEGATED in (await submit_command(spy, path, **values)).visible_text, path
+    inbox = await spy.get("/inbox")
     assert "Use this address" not in inbox.text
-    action, form_data = inbox.sends("Sign out everywhere")
-    assert DELEGATED in (await spy.sends(action, {**form_data, "do": "mail", "mail": THIEF})).said
-    assert not site.letters.take()
+    action, form_data = inbox.get_submission("Sign out everywhere")
+    assert DELEGATED in (await spy.post(action, {**form_data, "do": "mail", "mail": THIEF})).visible_text
+    assert not site.mail_server.take_emails()
 
 
-async def test_a_coordinators_code_links_no_account(site: Site) -> None:
+async def test_delegated_code_cannot_link_accounts(site: Site) -> None:
     group = await make_group(site)
     _, code = await make_link_for_kofi(group.ana)
-    refused = await site.world.person("sock").whispers(f'/member link "{code}" confirm:yes')
+    refused = await site.world.get_actor("sock").send_dm(f'/member link "{code}" confirm:yes')
     assert "A code from a coordinator cannot link accounts." in refused.text
 
 
@@ -157,153 +179,172 @@ async def test_an_attached_address_neither_reads_nor_changes_an_earlier_secret_v
     ana = (await make_group(site)).ana
     link, _ = await make_link_for_kofi(ana)
     kofi = await sign_in(site, link)
-    await execute(kofi, "poll vote", poll="P-1", choice="no")
-    assert (await ana.says(line)).ok
-    mailbox = await sign_in(site, link_in((await letters(site))[THIEF]))
+    await submit_command(kofi, "poll vote", poll="P-1", choice="no")
+    assert (await ana.send(line)).ok
+    mailbox = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
     assert "You voted" not in await read_poll(mailbox)
-    assert FINAL in (await execute(mailbox, "poll vote", poll="P-1", choice="yes")).said
-    assert [(await kofi.reads(path)).status for path in (link, "/inbox")] == [403, 403]
+    assert FINAL in (await submit_command(mailbox, "poll vote", poll="P-1", choice="yes")).visible_text
+    assert [(await kofi.get(path)).status for path in (link, "/inbox")] == [403, 403]
 
-    assert (await ana.says('/poll open "Later?" secret:yes')).ok
-    await execute(mailbox, "poll vote", poll="P-2", choice="yes")
-    assert "You voted yes." in (await execute(mailbox, "poll show", poll="P-2")).said
+    assert (await ana.send('/poll open "Later?" secret:yes')).ok
+    await submit_command(mailbox, "poll vote", poll="P-2", choice="yes")
+    assert "You voted yes." in (await submit_command(mailbox, "poll show", poll="P-2")).visible_text
     assert "You voted" not in await read_poll(mailbox)
 
 
-async def test_a_coordinator_collects_no_votes_on_her_own_recall(site: Site) -> None:
+async def test_coordinator_cannot_use_delegated_access_in_own_recall(site: Site) -> None:
     ana = (await make_group(site)).ana
     as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await execute(as_kofi, "poll vote", poll="P-1", choice="no")
-    await formed(site.world)
-    assert (await site.world.person("ben").says("/member replace @ana")).ok
-    refused = await execute(as_kofi, "poll vote", poll="P-2", choice="no")
-    assert NO_OFFICE_VOTE in refused.said
-    assert "Wait until that is over" in (await ana.says(f'/member invite "Kaja" address:"{THIEF}"')).text
-    assert (await ana.says(f'/member invite "Kofi" address:"{THIEF}"')).ok
-    mailbox = await sign_in(site, link_in((await letters(site))[THIEF]))
-    assert "You are not on the roll." in (await execute(mailbox, "poll vote", poll="P-2", choice="no")).said
+    await submit_command(as_kofi, "poll vote", poll="P-1", choice="no")
+    await activate_group(site.world)
+    assert (await site.world.get_actor("ben").send("/member replace @ana")).ok
+    refused = await submit_command(as_kofi, "poll vote", poll="P-2", choice="no")
+    assert NO_OFFICE_VOTE in refused.visible_text
+    assert "Wait until that is over" in (await ana.send(f'/member invite "Kaja" address:"{THIEF}"')).text
+    assert (await ana.send(f'/member invite "Kofi" address:"{THIEF}"')).ok
+    mailbox = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
+    assert (
+        "You are not on the roll."
+        in (await submit_command(mailbox, "poll vote", poll="P-2", choice="no")).visible_text
+    )
 
 
 @pytest.mark.parametrize("is_election", [False, True])
-async def test_a_coordinators_link_does_not_help_an_ally_to_an_office(site: Site, is_election: bool) -> None:
-    ana, ben = (await make_group(site)).ana, site.world.person("ben")
+async def test_delegated_link_cannot_vote_in_election_or_recall(site: Site, is_election: bool) -> None:
+    ana, ben = (await make_group(site)).ana, site.world.get_actor("ben")
     as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await accept(ana, '/member role "Kofi" facilitator')
-    await site.world.passes(days=15)
+    await send_ok(ana, '/member role "Kofi" facilitator')
+    await site.world.advance(days=15)
     if is_election:
         await open_nominations(ana, ben)
-        await finish(site.world)
+        await advance_past_poll(site.world)
     else:
-        await accept(ben, "/member replace by:@ben")
+        await send_ok(ben, "/member replace by:@ben")
     poll = "P-3" if is_election else "P-2"
     assert await list_roll(site.world, poll) == {"ana", "ben", "Kaja"}, "nor does it raise the quorum"
-    assert NO_OFFICE_VOTE in (await execute(as_kofi, "poll vote", poll=poll, choice="yes")).said
-    assert "own email address or chat account" in (await as_kofi.reads(f"/harmattan/{poll}")).said
-
-
-async def test_a_candidate_does_not_break_her_tie_through_a_link(site: Site) -> None:
-    ana, ben = (await make_group(site)).ana, site.world.person("ben")
-    as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await accept(ana, '/member role "Kofi" facilitator')
-    await open_nominations(ana, ana, ben)
-    await finish(site.world)
-    await cast("P-3", "ana > ben", ana)
-    await cast("P-3", "ben > ana", ben)
-    await finish(site.world)
     assert (
-        DELEGATED in (await execute(as_kofi, "poll draw", poll="P-3", sources="EuroMillions of friday")).said
+        NO_OFFICE_VOTE in (await submit_command(as_kofi, "poll vote", poll=poll, choice="yes")).visible_text
+    )
+    assert "own email address or chat account" in (await as_kofi.get(f"/harmattan/{poll}")).visible_text
+
+
+async def test_candidate_cannot_break_own_tie_with_delegated_link(site: Site) -> None:
+    ana, ben = (await make_group(site)).ana, site.world.get_actor("ben")
+    as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    await send_ok(ana, '/member role "Kofi" facilitator')
+    await open_nominations(ana, ana, ben)
+    await advance_past_poll(site.world)
+    await cast_ballots("P-3", "ana > ben", ana)
+    await cast_ballots("P-3", "ben > ana", ben)
+    await advance_past_poll(site.world)
+    assert (
+        DELEGATED
+        in (
+            await submit_command(as_kofi, "poll draw", poll="P-3", sources="EuroMillions of friday")
+        ).visible_text
     )
 
 
 @pytest.mark.parametrize(("days", "votes"), [(13, False), (14, True)])
-async def test_an_attached_address_votes_on_an_office_after_14_days(
-    site: Site, days: int, votes: bool
-) -> None:
+async def test_attached_address_can_vote_in_recall_after_14_days(site: Site, days: int, votes: bool) -> None:
     ana = (await make_group(site)).ana
     await make_link_for_kofi(ana)
-    await site.world.passes(days=15)
-    await accept(ana, f'/member invite "Kofi" address:"{THIEF}"')
-    await site.world.passes(days=days)
-    await accept(site.world.person("ben"), "/member replace @ana")
+    await site.world.advance(days=15)
+    await send_ok(ana, f'/member invite "Kofi" address:"{THIEF}"')
+    await site.world.advance(days=days)
+    await send_ok(site.world.get_actor("ben"), "/member replace @ana")
     assert ("Kofi" in await list_roll(site.world, "P-2")) is votes
 
 
-async def test_the_audit_log_shows_who_made_a_link(site: Site) -> None:
+async def test_audit_log_records_who_created_a_link(site: Site) -> None:
     await make_link_for_kofi((await make_group(site)).ana)
-    entries = await site.world.reads(lambda tx: list(audit.entries(tx, 1, 0)))
-    assert [entry.by for entry in entries if entry.kind == "member.linked"] == [1]
-    assert "Kofi" in (await accept(site.world.person("ben"), "/record show")).text
+    entries = await site.world.read_db(lambda tx: list(audit.iter_entries(tx, 1, 0)))
+    assert [entry.actor for entry in entries if entry.kind == "member.linked"] == [1]
+    assert "Kofi" in (await send_ok(site.world.get_actor("ben"), "/record show")).text
 
 
-async def take_over(site: Site, ana: Actor, way: str) -> Visitor:
+async def take_over(site: Site, ana: Actor, method: str) -> WebClient:
     """Return a session as Kofi that the coordinator holds."""
-    if way == "link":
+    if method == "link":
         return await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await accept(ana, f'/member invite "Kofi" address:"{THIEF}"')
-    await execute(await sign_in(site, link_in((await letters(site))[THIEF])), "settings", messages="weekly")
+    await send_ok(ana, f'/member invite "Kofi" address:"{THIEF}"')
+    await submit_command(
+        await sign_in(site, get_email_link((await collect_emails(site))[THIEF])),
+        "settings",
+        messages="weekly",
+    )
     return await sign_in(site, await request_link(site, THIEF))
 
 
 @pytest.mark.parametrize("method", ["link", "address"])
 @pytest.mark.parametrize("options", ["", 'parts:"Collect | Publish"'])
-async def test_a_coordinator_reads_no_named_vote_before_everybody_can(
+async def test_coordinator_cannot_read_named_vote_before_poll_closes(
     site: Site, method: str, options: str
 ) -> None:
     ana = (await make_group(site)).ana
-    await accept(ana, f'/poll open "Publish?" closes:"in 9 days" {options}')
+    await send_ok(ana, f'/poll open "Publish?" closes:"in 9 days" {options}')
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await execute(kofi, "poll vote", poll="P-2", choice="no", reason="Zebras")
+    await submit_command(kofi, "poll vote", poll="P-2", choice="no", reason="Zebras")
 
     spy = await take_over(site, ana, method)
-    assert WITHHELD in (await spy.reads("/harmattan/P-2")).said
+    assert WITHHELD in (await spy.get("/harmattan/P-2")).visible_text
     polls = ("P-2", "P-2.1") if options else ("P-2",)
-    pages = [await spy.reads(path.format(poll)) for poll in polls for path in BALLOT_PATHS]
-    pages += [await execute(spy, "poll show", poll=poll) for poll in polls]
-    pages.append(await spy.reads("/inbox"))
+    pages = [await spy.get(path.format(poll)) for poll in polls for path in BALLOT_PATHS]
+    pages += [await submit_command(spy, "poll show", poll=poll) for poll in polls]
+    pages.append(await spy.get("/inbox"))
     for page in pages:
-        assert not re.search('Zebras|You voted| checked|value="[^"]*no" selected', page.text), page.said
+        assert not re.search('Zebras|You voted| checked|value="[^"]*no" selected', page.text), (
+            page.visible_text
+        )
     assert not re.search('Zebras|"choice"', await read_export(spy))
 
-    await site.world.passes(days=10)
+    await site.world.advance(days=10)
     assert "Zebras" in await read_export(spy)
 
 
-async def read_export(browser: Visitor) -> str:
-    return " ".join([(await execute(browser, "privacy export", page=str(page))).said for page in (1, 2, 3)])
+async def read_export(browser: WebClient) -> str:
+    return " ".join(
+        [(await submit_command(browser, "privacy export", page=str(page))).visible_text for page in (1, 2, 3)]
+    )
 
 
 @pytest.mark.parametrize("method", ["link", "address"])
 async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site, method: str) -> None:
     ana = (await make_group(site)).ana
     for question in ("Publish?", "Translate?"):
-        await accept(ana, f'/poll open "{question}" closes:"in 9 days"')
+        await send_ok(ana, f'/poll open "{question}" closes:"in 9 days"')
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
     for poll in ("P-2", "P-3"):
-        await execute(kofi, "poll vote", poll=poll, choice="no", reason="Zebras")
+        await submit_command(kofi, "poll vote", poll=poll, choice="no", reason="Zebras")
     holder = await take_over(site, ana, method)
-    replaced = (await execute(holder, "poll vote", poll="P-3", choice="yes")).said
+    replaced = (await submit_command(holder, "poll vote", poll="P-3", choice="yes")).visible_text
     assert not re.search(r"Zebras|\bno\b", replaced)
-    assert ("You voted yes." in (await holder.reads("/harmattan/P-3")).said) is (method == "address")
-    await site.world.passes(days=10)
-    assert "Kofi no: “Zebras”" in await read(ana, "/poll show P-2 part:votes")
-    assert "Kofi yes" in await read(ana, "/poll show P-3 part:votes")
+    assert ("You voted yes." in (await holder.get("/harmattan/P-3")).visible_text) is (method == "address")
+    await site.world.advance(days=10)
+    assert "Kofi no: “Zebras”" in await read_reply(ana, "/poll show P-2 part:votes")
+    assert "Kofi yes" in await read_reply(ana, "/poll show P-3 part:votes")
 
 
-async def test_a_link_shows_a_vote_that_every_member_can_read(site: Site) -> None:
+async def test_delegated_link_shows_vote_that_is_visible_to_all_members(site: Site) -> None:
     ana = (await make_group(site)).ana
-    await accept(ana, '/group charter propose majority overrides:"visibility=open"')
-    await accept(ana, '/poll open "Publish?"')
+    await send_ok(ana, '/group charter propose majority overrides:"visibility=open"')
+    await send_ok(ana, '/poll open "Publish?"')
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    await execute(kofi, "poll vote", poll="P-2", choice="no")
-    assert "You voted no." in (await (await take_over(site, ana, "link")).reads("/harmattan/P-2")).said
+    await submit_command(kofi, "poll vote", poll="P-2", choice="no")
+    assert "You voted no." in (await (await take_over(site, ana, "link")).get("/harmattan/P-2")).visible_text
 
 
-async def test_a_delegated_session_never_coordinates(site: Site) -> None:
+async def test_delegated_session_has_no_coordinator_permissions(site: Site) -> None:
     ana = (await make_group(site)).ana
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    assert (await ana.says('/member role "Kofi" coordinator')).ok
-    assert DELEGATED in (await execute(kofi, "member role", who="ben", role="coordinator")).said
-    assert "Only a coordinator" in (await execute(kofi, "member away", who="ben", until="friday")).said
+    assert (await ana.send('/member role "Kofi" coordinator')).ok
+    assert (
+        DELEGATED in (await submit_command(kofi, "member role", who="ben", role="coordinator")).visible_text
+    )
+    assert (
+        "Only a coordinator"
+        in (await submit_command(kofi, "member away", who="ben", until="friday")).visible_text
+    )
 
 
 @pytest.mark.parametrize("has_left", [False, True])
@@ -311,69 +352,75 @@ async def test_a_coordinator_erases_a_member_who_has_no_account(site: Site, has_
     ana = (await make_group(site)).ana
     link, _ = await make_link_for_kofi(ana)
     if has_left:
-        assert (await ana.says('/member remove "Kofi" reason:"Moved away"')).ok
-    assert not (await site.world.person("ben").says('/privacy anonymise "Kofi" sure:yes')).ok
-    assert "This cannot be undone." in (await ana.says('/privacy anonymise "Kofi"')).text
-    assert "is erased" in (await ana.presses("Erase their data")).text
-    record = (await ana.says("/record show")).text
+        assert (await ana.send('/member remove "Kofi" reason:"Moved away"')).ok
+    assert not (await site.world.get_actor("ben").send('/privacy anonymise "Kofi" sure:yes')).ok
+    assert "This cannot be undone." in (await ana.send('/privacy anonymise "Kofi"')).text
+    assert "is erased" in (await ana.click("Erase their data")).text
+    record = (await ana.send("/record show")).text
     assert ("Erasure by a coordinator" in record, "Kofi" in record) == (True, False)
-    assert (await site.visitor().reads(link)).status == 403
+    assert (await site.make_client().get(link)).status == 403
 
 
 # Who sees a secret vote
 
 
 async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> None:
-    group, kaja = await make_group(site), site.visitor()
-    await kaja.presses("No", await kaja.reads(group.invitation))
+    group, kaja = await make_group(site), site.make_client()
+    await kaja.click("No", await kaja.get(group.invitation))
     assert "You voted no." in await read_poll(kaja)
-    assert "You voted no." in (await kaja.reads(group.invitation)).said
+    assert "You voted no." in (await kaja.get(group.invitation)).visible_text
 
-    forwarded = site.visitor()
-    page = await forwarded.reads(group.invitation)
-    assert ("Your secret vote is counted." in page.said, "You voted" in page.said) == (True, False)
-    action, form_data = page.sends("Yes")
+    forwarded = site.make_client()
+    page = await forwarded.get(group.invitation)
+    assert ("Your secret vote is counted." in page.visible_text, "You voted" in page.visible_text) == (
+        True,
+        False,
+    )
+    action, form_data = page.get_submission("Yes")
     _, values = decode_payload(form_data["press"])
     for path in ("poll show", "poll vote"):
         payload = encode_payload(path, (("group", "1"), ("poll", values["poll"])))
-        response = await forwarded.sends(action, {**form_data, "press": payload})
-        assert (response.status, "You voted" in response.said, " checked" in response.text) == (
+        response = await forwarded.post(action, {**form_data, "press": payload})
+        assert (response.status, "You voted" in response.visible_text, " checked" in response.text) == (
             200,
             False,
             False,
         )
 
-    created = await execute(kaja, "token add", name="Script", scope="write")
-    client = Tool(site.visitor(), re.findall(r"convenor_\S+", created.said)[0])
-    assert "Your secret vote is counted." in (await client.says("/poll show P-1"))["text"]
-    form = await client.sends({"path": "poll vote", "values": {"poll": "P-1"}})
+    created = await submit_command(kaja, "token add", name="Script", scope="write")
+    client = ApiClient(site.make_client(), re.findall(r"convenor_\S+", created.visible_text)[0])
+    assert "Your secret vote is counted." in (await client.send("/poll show P-1"))["text"]
+    form = await client.post({"path": "poll vote", "values": {"poll": "P-1"}})
     assert not any(form["window"]["send"]["values"].values())
 
 
 async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is_told(site: Site) -> None:
     group = await make_group(site)
     kaja = await sign_in(site, await request_link(site, KAJA))
-    await execute(kaja, "poll vote", poll="P-1", choice="no")
-    await execute(kaja, "reminder add", text="A draft that only she may read")
-    await letters(site)
-    assert "You voted" not in (await site.visitor().reads(group.invitation)).said
+    await submit_command(kaja, "poll vote", poll="P-1", choice="no")
+    await submit_command(kaja, "reminder add", text="A draft that only she may read")
+    await collect_emails(site)
+    assert "You voted" not in (await site.make_client().get(group.invitation)).visible_text
     thief = await sign_in(site, group.invitation)
-    await thief.presses("Use this address", await thief.reads("/inbox"), mail=THIEF)
-    for browser in (thief, await sign_in(site, link_in(site.letters.take()[-1]))):
+    await thief.click("Use this address", await thief.get("/inbox"), mail=THIEF)
+    for browser in (thief, await sign_in(site, get_email_link(site.mail_server.take_emails()[-1]))):
         assert "You voted" not in await read_poll(browser)
-        assert "forms that you have not sent" not in (await execute(browser, "privacy export")).said
-    assert "forms that you have not sent" in (await execute(kaja, "privacy export")).said
-    assert not site.letters.take()
+        assert (
+            "forms that you have not sent"
+            not in (await submit_command(browser, "privacy export")).visible_text
+        )
+    assert "forms that you have not sent" in (await submit_command(kaja, "privacy export")).visible_text
+    assert not site.mail_server.take_emails()
 
-    await execute(thief, "settings", messages="weekly")
-    assert [email["To"] for email in site.letters.take()] == [KAJA]
+    await submit_command(thief, "settings", messages="weekly")
+    assert [email["To"] for email in site.mail_server.take_emails()] == [KAJA]
     assert "You voted no." in await read_poll(thief)
 
 
-async def test_no_command_shows_anyone_else_a_secret_vote(site: Site) -> None:
+async def test_no_command_reveals_another_members_secret_vote(site: Site) -> None:
     """A coordinator runs every read-only command before and after a member changes a secret vote."""
-    ana, ben = (await make_group(site)).ana, site.world.person("ben")
-    paths = [path for path, spec in site.world.app.engine.specs.items() if spec.command.read_only]
+    ana, ben = (await make_group(site)).ana, site.world.get_actor("ben")
+    paths = [path for path, spec in site.world.app.engine.signatures.items() if spec.command.read_only]
     lines = [
         *(f"/{path}" for path in paths if path != "privacy export"),
         "/poll show P-1",
@@ -381,238 +428,254 @@ async def test_no_command_shows_anyone_else_a_secret_vote(site: Site) -> None:
     ]
     outputs = []
     for choice in ("no", "yes"):
-        assert (await ben.says(f"/vote P-1 {choice}")).ok
+        assert (await ben.send(f"/vote P-1 {choice}")).ok
         outputs.append(
             [
-                render_plain_reply(reply, reply.reader)
+                render_plain_reply(reply, reply.locale)
                 for line in lines
-                if isinstance(reply := await site.world.sends(ana.request(line)), Reply)
+                if isinstance(reply := await site.world.dispatch(ana.make_request(line)), Reply)
             ]
         )
     assert outputs[0] == outputs[1]
 
 
 async def test_a_reassigned_invitation_does_not_reveal_an_anonymous_objection(site: Site) -> None:
-    ana = await begun(site, question="")
-    assert (await ana.says('/poll open "Publish?" method:consent closes:"in 7 days"')).ok
-    kaja = await sign_in(site, link_in((await invites(site, ana))[1][KAJA]))
-    posted = await execute(
+    ana = await create_inviting_group(site, question="")
+    assert (await ana.send('/poll open "Publish?" method:consent closes:"in 7 days"')).ok
+    kaja = await sign_in(site, get_email_link((await send_invitations(site, ana))[1][KAJA]))
+    posted = await submit_command(
         kaja, "objection raise", poll="P-1", text="It leaves out the islands", shown="member"
     )
-    assert "without your name" in posted.said
-    assert (await ana.says(f'/member invite "Kaja" address:"{THIEF}"')).ok
-    spy = await sign_in(site, link_in((await letters(site))[THIEF]))
-    assert "Only A member" in (await execute(spy, "objection withdraw", objection="O-1", sure="yes")).said
+    assert "without your name" in posted.visible_text
+    assert (await ana.send(f'/member invite "Kaja" address:"{THIEF}"')).ok
+    spy = await sign_in(site, get_email_link((await collect_emails(site))[THIEF]))
+    assert (
+        "Only A member"
+        in (await submit_command(spy, "objection withdraw", objection="O-1", sure="yes")).visible_text
+    )
 
 
 async def test_a_delegated_session_cannot_object_anonymously(site: Site) -> None:
     ana = (await make_group(site)).ana
     kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
-    assert (await ana.says('/poll open "Publish?" method:consent')).ok
-    refused = await execute(
+    assert (await ana.send('/poll open "Publish?" method:consent')).ok
+    refused = await submit_command(
         kofi, "objection raise", poll="P-2", text="It leaves out the islands", shown="member"
     )
-    assert "Here an objection needs your name." in refused.said
+    assert "Here an objection needs your name." in refused.visible_text
 
 
 # Forwarded links
 
 
-async def test_the_previous_address_takes_the_account_back_whatever_the_thief_does(site: Site) -> None:
+async def test_previous_address_can_always_revert_a_hijacked_account(site: Site) -> None:
     thief = await sign_in(site, (await make_group(site)).invitation)
     first = (await change_address(site, thief, THIEF))[KAJA]
     second = (await change_address(site, thief, "second@example.net"))[THIEF]
-    await execute(thief, "settings", messages="channel")
-    await thief.presses("Sign out everywhere", await thief.reads("/inbox"))
+    await submit_command(thief, "settings", messages="channel")
+    await thief.click("Sign out everywhere", await thief.get("/inbox"))
 
     thief = await sign_in(site, await request_link(site, "second@example.net"))
     for path, values in (("privacy erase", {"sure": "yes"}), ("member link", {})):
-        assert "can still be reversed" in (await execute(thief, path, **values)).said
-    created = await execute(thief, "token add", name="Spy")
-    client = Tool(site.visitor(), re.findall(r"convenor_\S+", created.said)[0])
-    await site.world.passes(days=6, hours=23)
-    await site.visitor().reads(first)
-    assert (await thief.reads("/inbox")).status == 200, "opening the link changes nothing"
-    site.letters.take()
+        assert "can still be reversed" in (await submit_command(thief, path, **values)).visible_text
+    created = await submit_command(thief, "token add", name="Spy")
+    client = ApiClient(site.make_client(), re.findall(r"convenor_\S+", created.visible_text)[0])
+    await site.world.advance(days=6, hours=23)
+    await site.make_client().get(first)
+    assert (await thief.get("/inbox")).status == 200, "opening the link changes nothing"
+    site.mail_server.take_emails()
 
     for _double_click in range(2):
-        assert "1 API token was revoked." in (await revert(site, first)).said
-    assert (await thief.reads("/inbox")).status == 403
-    await client.says("/inbox")
+        assert "1 API token was revoked." in (await revert_address_change(site, first)).visible_text
+    assert (await thief.get("/inbox")).status == 403
+    await client.send("/inbox")
     assert client.status == 401
-    assert (await revert(site, second)).status == 403
-    kaja = await sign_in(site, link_in((await letters(site))[KAJA]))
-    assert f'value="{KAJA}"' in (await kaja.reads("/inbox")).text
-    assert "once a day" in (await execute(kaja, "settings")).said
-    assert "Erased." in (await execute(kaja, "privacy erase", sure="yes")).said
+    assert (await revert_address_change(site, second)).status == 403
+    kaja = await sign_in(site, get_email_link((await collect_emails(site))[KAJA]))
+    assert f'value="{KAJA}"' in (await kaja.get("/inbox")).text
+    assert "once a day" in (await submit_command(kaja, "settings")).visible_text
+    assert "Erased." in (await submit_command(kaja, "privacy erase", sure="yes")).visible_text
 
 
 async def test_a_change_of_address_is_final_after_seven_days(site: Site) -> None:
     kaja = await sign_in(site, (await make_group(site)).invitation)
     link = (await change_address(site, kaja, "kaja@example.net"))[KAJA]
-    page = await site.visitor().reads(link)
-    assert (await site.visitor().reads(f"{link}x")).status == 403
-    await site.world.passes(days=7)
-    assert (await site.visitor().presses("Reverse the change", page)).status == 403
+    page = await site.make_client().get(link)
+    assert (await site.make_client().get(f"{link}x")).status == 403
+    await site.world.advance(days=7)
+    assert (await site.make_client().click("Reverse the change", page)).status == 403
     kaja = await sign_in(site, await request_link(site, "kaja@example.net"))
-    assert "Erased." in (await execute(kaja, "privacy erase", sure="yes")).said
+    assert "Erased." in (await submit_command(kaja, "privacy erase", sure="yes")).visible_text
 
 
 async def test_a_previous_address_that_bounces_does_not_stop_emails_to_the_new_one(site: Site) -> None:
-    group, kaja = await make_group(site), site.visitor()
-    await kaja.presses("No", await kaja.reads(group.invitation))
-    site.letters.refused.add(KAJA)
+    group, kaja = await make_group(site), site.make_client()
+    await kaja.click("No", await kaja.get(group.invitation))
+    site.mail_server.rejected_addresses.add(KAJA)
     await change_address(site, kaja, "kaja@example.net")
-    assert (await group.ana.says('/poll open "Tea?" closes:"in 9 days"')).ok
-    assert "kaja@example.net" in await letters(site, days=2)
+    assert (await group.ana.send('/poll open "Tea?" closes:"in 9 days"')).ok
+    assert "kaja@example.net" in await collect_emails(site, days=2)
 
 
 async def test_a_forwarded_link_neither_erases_nor_links_an_account(site: Site) -> None:
     thief = await sign_in(site, (await make_group(site)).invitation)
-    code = await code_of(site.world.person("sock"))
+    code = await request_link_code(site.world.get_actor("sock"))
     for path, values in (
         ("privacy erase", {"sure": "yes"}),
         ("member link", {}),
         ("member link", {"code": code, "confirm": "yes"}),
     ):
-        assert NEEDS_SIGN_IN in (await execute(thief, path, **values)).said
+        assert NEEDS_SIGN_IN in (await submit_command(thief, path, **values)).visible_text
 
-    await thief.presses("Use this address", await thief.reads("/inbox"), mail=THIEF)
-    unconfirmed = await thief.reads(link_in(site.letters.take()[-1]))
-    assert NEEDS_SIGN_IN in (await execute(thief, "privacy erase", unconfirmed, sure="yes")).said
+    await thief.click("Use this address", await thief.get("/inbox"), mail=THIEF)
+    unconfirmed = await thief.get(get_email_link(site.mail_server.take_emails()[-1]))
+    assert (
+        NEEDS_SIGN_IN in (await submit_command(thief, "privacy erase", unconfirmed, sure="yes")).visible_text
+    )
     used = await request_link(site, KAJA)
     kaja = await sign_in(site, used)
-    assert NEEDS_SIGN_IN in (await execute(thief, "privacy erase", await thief.reads(used), sure="yes")).said
-    assert "Erased." in (await execute(kaja, "privacy erase", sure="yes")).said
+    assert (
+        NEEDS_SIGN_IN
+        in (await submit_command(thief, "privacy erase", await thief.get(used), sure="yes")).visible_text
+    )
+    assert "Erased." in (await submit_command(kaja, "privacy erase", sure="yes")).visible_text
 
 
 async def test_a_first_address_is_reported_to_the_members_chat(site: Site) -> None:
-    ana, browser = (await make_group(site)).ana, site.visitor()
-    await browser.presses("Open my inbox", await browser.reads("/in"), code=await code_of(ana))
-    await browser.presses("Use this address", await browser.reads("/inbox"), mail=THIEF)
-    await browser.presses("Use this address", await browser.reads(link_in(site.letters.take()[-1])))
-    site.world.card(f"{THIEF} can now sign in as you", "dm:ana")
-    assert (await ana.presses("Remove account")).ok
-    assert "Dismiss" not in (await browser.reads("/inbox")).said
+    ana, browser = (await make_group(site)).ana, site.make_client()
+    await browser.click("Open my inbox", await browser.get("/in"), code=await request_link_code(ana))
+    await browser.click("Use this address", await browser.get("/inbox"), mail=THIEF)
+    await browser.click(
+        "Use this address", await browser.get(get_email_link(site.mail_server.take_emails()[-1]))
+    )
+    site.world.get_message(f"{THIEF} can now sign in as you", "dm:ana")
+    assert (await ana.click("Remove account")).ok
+    assert "Dismiss" not in (await browser.get("/inbox")).visible_text
 
 
-async def test_signing_out_everywhere_ends_tokens_and_links_for_strangers(site: Site) -> None:
+async def test_signing_out_everywhere_revokes_tokens_and_guest_links(site: Site) -> None:
     """A guest's confirmation link signs in to the account that has the same address."""
-    group, stranger = await make_group(site), site.visitor()
+    group, stranger = await make_group(site), site.make_client()
     kaja = await sign_in(site, group.invitation)
-    await letters(site, hours=49)
+    await collect_emails(site, hours=49)
     fields = {"f-own_name": "Kaja", "f-own_mail": KAJA, "f-stakeholder": "civil society"}
-    await stranger.presses("Join", await stranger.reads("/harmattan/ask/member.join"), **fields)
-    link = link_in(site.letters.take()[-1])
-    await execute(kaja, "token add", name="Script")
+    await stranger.click("Join", await stranger.get("/harmattan/ask/member.join"), **fields)
+    link = get_email_link(site.mail_server.take_emails()[-1])
+    await submit_command(kaja, "token add", name="Script")
     assert (
         "1 API token was revoked."
-        in (await kaja.presses("Sign out everywhere", await kaja.reads("/inbox"))).said
+        in (await kaja.click("Sign out everywhere", await kaja.get("/inbox"))).visible_text
     )
-    assert "This link has ended" in (await site.visitor().reads(link)).said
+    assert "This link has ended" in (await site.make_client().get(link)).visible_text
 
 
-async def test_signing_out_everywhere_ends_other_sessions_codes_and_calendars(site: Site) -> None:
-    ana, browser, other = await begun(site), site.visitor(), site.visitor()
-    await accept(ana, "/group set public:yes")
-    await site.world.passes(hours=49)
-    await accept(ana, '/meet "8 december 14:00" link:https://call.example.org/tea')
+async def test_signing_out_everywhere_revokes_sessions_codes_and_calendars(site: Site) -> None:
+    ana, browser, other = await create_inviting_group(site), site.make_client(), site.make_client()
+    await send_ok(ana, "/group set public:yes")
+    await site.world.advance(hours=49)
+    await send_ok(ana, '/meet "8 december 14:00" link:https://call.example.org/tea')
     for visitor in (browser, other):
-        await visitor.presses("Open my inbox", await visitor.reads("/in"), code=await code_of(ana))
-    (calendar,) = set(re.findall(r'/harmattan\.ics\?for=[^"]+', (await browser.reads("/harmattan")).text))
-    assert "call.example.org" in (await site.visitor().reads(calendar)).text
-    code = await code_of(ana)
-    await site.world.passes(seconds=5)
-    await accept(ana, "/account signout sure:yes")
-    assert [(await visitor.reads("/inbox")).status for visitor in (browser, other)] == [403, 403]
-    assert "call.example.org" not in (await site.visitor().reads(calendar)).text
-    assert not (await site.world.person("eve").whispers(f'/member link "{code}"')).ok
+        await visitor.click("Open my inbox", await visitor.get("/in"), code=await request_link_code(ana))
+    (calendar,) = set(re.findall(r'/harmattan\.ics\?for=[^"]+', (await browser.get("/harmattan")).text))
+    assert "call.example.org" in (await site.make_client().get(calendar)).text
+    code = await request_link_code(ana)
+    await site.world.advance(seconds=5)
+    await send_ok(ana, "/account signout sure:yes")
+    assert [(await visitor.get("/inbox")).status for visitor in (browser, other)] == [403, 403]
+    assert "call.example.org" not in (await site.make_client().get(calendar)).text
+    assert not (await site.world.get_actor("eve").send_dm(f'/member link "{code}"')).ok
 
 
-async def test_a_session_from_any_email_acts_as_coordinator(site: Site) -> None:
+async def test_session_from_invitation_has_coordinator_permissions(site: Site) -> None:
     group = await make_group(site)
-    await accept(group.ana, '/member role "Kaja" coordinator')
+    await send_ok(group.ana, '/member role "Kaja" coordinator')
     kaja = await sign_in(site, group.invitation)
-    assert "now facilitator" in (await execute(kaja, "member role", who="ben", role="facilitator")).said
+    assert (
+        "now facilitator"
+        in (await submit_command(kaja, "member role", who="ben", role="facilitator")).visible_text
+    )
 
 
 async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(story_url: str) -> None:
-    async with opened_office(story_url) as office:
-        site, ana = office.site, await begun(office.site)
-        _, emails = await invites(site, ana)
-        await office.replies(emails[KAJA], "yes")
-        assert (await office.answer())["Subject"] == "Counted: yes"
-        assert (await (await sign_in(site, link_in(emails[KAJA]))).reads("/inbox")).status == 200
+    async with open_mail_server(story_url) as office:
+        site, ana = office.site, await create_inviting_group(office.site)
+        _, emails = await send_invitations(site, ana)
+        await office.send_reply(emails[KAJA], "yes")
+        assert (await office.wait_for_email())["Subject"] == "Counted: yes"
+        assert (await (await sign_in(site, get_email_link(emails[KAJA]))).get("/inbox")).status == 200
 
-        hla = await sign_in(site, link_in(emails[HLA]))
-        await hla.presses("Sign out everywhere", await hla.reads("/inbox"))
-        await office.replies(emails[HLA], "yes")
-        assert "an email whose links have ended" in text_of(await office.answer())
-        assert "Votes so far: 1 of 3" in (await ana.whispers("/poll P-1")).text
+        hla = await sign_in(site, get_email_link(emails[HLA]))
+        await hla.click("Sign out everywhere", await hla.get("/inbox"))
+        await office.send_reply(emails[HLA], "yes")
+        assert "an email whose links have ended" in get_email_text(await office.wait_for_email())
+        assert "Votes so far: 1 of 3" in (await ana.send_dm("/poll P-1")).text
 
 
-async def test_a_used_link_does_nothing_that_needs_a_facilitator(site: Site) -> None:
-    ana = await begun(site)
-    link = link_in((await invites(site, ana))[1][HLA])
-    hla, forwarded = site.visitor(), site.visitor()
-    await hla.presses("Yes", await hla.reads(link))
-    action, form_data = (await forwarded.reads(link)).sends("No")
+async def test_used_link_has_no_facilitator_permissions(site: Site) -> None:
+    ana = await create_inviting_group(site)
+    link = get_email_link((await send_invitations(site, ana))[1][HLA])
+    hla, forwarded = site.make_client(), site.make_client()
+    await hla.click("Yes", await hla.get(link))
+    action, form_data = (await forwarded.get(link)).get_submission("No")
     payload = encode_payload(
         "poll draw", (("group", "1"), ("poll", decode_payload(form_data["press"])[1]["poll"]))
     )
     assert (
-        "This link was used already" in (await forwarded.sends(action, {**form_data, "press": payload})).said
+        "This link was used already"
+        in (await forwarded.post(action, {**form_data, "press": payload})).visible_text
     )
 
 
 # Merging accounts
 
 
-async def test_nobody_merges_with_a_newcomer_who_has_not_named_their_address(site: Site) -> None:
+async def test_merge_requires_newcomer_to_name_the_invited_address(site: Site) -> None:
     """The coordinator has invited her own mailbox under the newcomer's name."""
-    ana, newcomer = await begun(site), site.world.person("Hla")
-    _, emails = await invites(site, ana, f'"Hla <{THIEF}>, government | Eve <eve@example.org>, government"')
-    assert "Is that you?" in (await newcomer.says("/join government")).text
-    wrong = await newcomer.says(f'/member same "{HLA}"')
-    assert not await letters(site)
+    ana, newcomer = await create_inviting_group(site), site.world.get_actor("Hla")
+    _, emails = await send_invitations(
+        site, ana, f'"Hla <{THIEF}>, government | Eve <eve@example.org>, government"'
+    )
+    assert "Is that you?" in (await newcomer.send("/join government")).text
+    wrong = await newcomer.send(f'/member same "{HLA}"')
+    assert not await collect_emails(site)
     spy = await sign_in(site, await request_link(site, THIEF))
-    assert "This link is too old" in (await execute(spy, "member same", was="4")).said
+    assert "This link is too old" in (await submit_command(spy, "member same", was="4")).visible_text
 
-    assert (await newcomer.says(f'/member same "{THIEF}"')).text == wrong.text
+    assert (await newcomer.send(f'/member same "{THIEF}"')).text == wrong.text
     eve = await sign_in(site, await request_link(site, "eve@example.org"))
-    assert "This link is too old" in (await execute(eve, "member same", was="4")).said
-    forwarded = await sign_in(site, link_in(emails[THIEF]))
-    assert NEEDS_SIGN_IN in (await execute(forwarded, "member same", was="4")).said
-    assert "You are one person" in (await execute(spy, "member same", was="4")).said
+    assert "This link is too old" in (await submit_command(eve, "member same", was="4")).visible_text
+    forwarded = await sign_in(site, get_email_link(emails[THIEF]))
+    assert NEEDS_SIGN_IN in (await submit_command(forwarded, "member same", was="4")).visible_text
+    assert "You are one person" in (await submit_command(spy, "member same", was="4")).visible_text
 
 
 async def test_the_button_after_joining_asks_for_the_invited_address(site: Site) -> None:
-    await invites(site, await begun(site))
-    hla = site.world.person("Hla")
-    await hla.says("/join government")
-    await hla.presses("Yes, link them")
-    assert isinstance(site.world.answer, Form)
-    assert (await hla.fills(site.world.answer, address=HLA)).ok
-    assert [*await letters(site)] == [HLA]
+    await send_invitations(site, await create_inviting_group(site))
+    hla = site.world.get_actor("Hla")
+    await hla.send("/join government")
+    await hla.click("Yes, link them")
+    assert isinstance(site.world.last_response, Form)
+    assert (await hla.submit_form(site.world.last_response, address=HLA)).ok
+    assert [*await collect_emails(site)] == [HLA]
 
 
 # Invitations
 
 
-async def test_one_person_invites_a_limited_number_a_day_in_all_their_groups(story_url: str) -> None:
-    async with opened(story_url, CONVENOR_START="everybody") as site:
-        ana, ben = site.world.people("ana", "ben")
+async def test_daily_invitation_limit_applies_per_person_across_groups(story_url: str) -> None:
+    async with open_site(story_url, CONVENOR_START="everybody") as site:
+        ana, ben = site.world.get_actors("ana", "ben")
 
         async def invite(actor: Actor, group: str) -> str:
-            assert (await actor.says(f'/group create "{group}"', f"#{group}")).ok
+            assert (await actor.send(f'/group create "{group}"', f"#{group}")).ok
             people = " | ".join(f"Guest {group} <{group}{number}@example.org>" for number in range(30))
-            return (await actor.says(f'/member import "{people}" send:yes', f"#{group}")).text
+            return (await actor.send(f'/member import "{people}" send:yes', f"#{group}")).text
 
         await invite(ana, "one")
         assert "each person can invite up to 50 people a day" in await invite(ana, "two")
-        await ana.says(f'/member invite "#2" address:"{THIEF}"', "#one")
-        assert not (await ana.says("/group home add list@example.org", "#one")).ok
-        assert len(await letters(site, hours=12)) == MAX_INVITATIONS_PER_DAY
+        await ana.send(f'/member invite "#2" address:"{THIEF}"', "#one")
+        assert not (await ana.send("/group home add list@example.org", "#one")).ok
+        assert len(await collect_emails(site, hours=12)) == MAX_INVITATIONS_PER_DAY
         await invite(ben, "three")
-        assert len(await letters(site)) == 30, "others are not held up"
-        assert len(await letters(site, hours=6)) == 11, "the rest leave on the next day"
+        assert len(await collect_emails(site)) == 30, "others are not held up"
+        assert len(await collect_emails(site, hours=6)) == 11, "the rest leave on the next day"

@@ -2,44 +2,44 @@
 
 from __future__ import annotations
 
-from tests.support.scenarios.invitations import invites
-from tests.support.scenarios.poll_group import GOVERNMENT, PRIVATE, seated
-from tests.support.site import Site, link_in, text_of
+from tests.support.scenarios.invitations import send_invitations
+from tests.support.scenarios.poll_group import GOVERNMENT, PRIVATE, create_group_with
+from tests.support.site import Site, get_email_link, get_email_text
 
 LEILA = '"name, e-mail, group, language\nLeila Haddad, leila@example.org, civil society, arabic"'
-TEXTS = {
+TRANSLATIONS = {
     "french": ("Où nous réunissons-nous ?", "Genève | Nairobi | Lima"),
     "arabic": ("أين نجتمع؟", "جنيف | نيروبي | ليما"),
     "german": ("Wo treffen wir uns?", "Genf | Nairobi | Lima"),
 }
 
 
-async def test_pages_and_letters_have_a_question_in_the_language_of_the_reader(site: Site) -> None:
-    ana, _ = await seated(site.world, ana=GOVERNMENT, ben=PRIVATE)
-    assert (await ana.says("/group set public:yes address:tea")).ok
-    await site.world.passes(days=3)
-    assert (await ana.says('/poll "Where do we meet?" Geneva, Nairobi, Lima "in 5 days"')).ok
-    for language, (question, answers) in TEXTS.items():
-        reply = await ana.says(f'/poll P-1 translate {language} "{question}" options:"{answers}"')
+async def test_pages_and_emails_show_question_in_users_language(site: Site) -> None:
+    ana, _ = await create_group_with(site.world, ana=GOVERNMENT, ben=PRIVATE)
+    assert (await ana.send("/group set public:yes address:tea")).ok
+    await site.world.advance(days=3)
+    assert (await ana.send('/poll "Where do we meet?" Geneva, Nairobi, Lima "in 5 days"')).ok
+    for language, (question, answers) in TRANSLATIONS.items():
+        reply = await ana.send(f'/poll P-1 translate {language} "{question}" options:"{answers}"')
         assert reply.ok, reply.text
     for locale, question, option in (
         ("en", "Where do we meet?", "Geneva"),
         ("fr-CA", "Où nous réunissons-nous ?", "Genève"),
         ("de-AT", "Wo treffen wir uns?", "Genf"),
     ):
-        page = await site.visitor().reads("/tea/P-1", **{"Accept-Language": locale})
+        page = await site.make_client().get("/tea/P-1", **{"Accept-Language": locale})
         assert f"<h1>{question}</h1>" in page.text
         assert f"<p>{option}<br>" in page.text
-        assert "Where do we meet? Geneva, Nairobi" in page.said, "the first text, which counts"
+        assert "Where do we meet? Geneva, Nairobi" in page.visible_text, "the first text, which counts"
 
-    _, emails = await invites(site, ana, LEILA)
+    _, emails = await send_invitations(site, ana, LEILA)
     (email,) = emails.values()
-    assert "أين نجتمع؟" in text_of(email)
-    leila = site.visitor()
-    page = await leila.reads(link_in(email))
+    assert "أين نجتمع؟" in get_email_text(email)
+    leila = site.make_client()
+    page = await leila.get(get_email_link(email))
     assert '<html lang="ar" dir="rtl">' in page.text
-    assert "صوتك: جنيف" in (await leila.presses("جنيف", page)).said
-    await ana.says('/poll "Shall we go on?" "in 5 days"')
-    await ana.says('/poll P-2 translate arabic "هل نواصل؟"')
-    await site.world.passes(days=4)
-    assert "هل نواصل؟" in site.letters.take()[-1]["Subject"]
+    assert "صوتك: جنيف" in (await leila.click("جنيف", page)).visible_text
+    await ana.send('/poll "Shall we go on?" "in 5 days"')
+    await ana.send('/poll P-2 translate arabic "هل نواصل؟"')
+    await site.world.advance(days=4)
+    assert "هل نواصل؟" in site.mail_server.take_emails()[-1]["Subject"]

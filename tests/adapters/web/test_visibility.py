@@ -6,7 +6,7 @@ import re
 from collections.abc import AsyncIterator
 from urllib.parse import parse_qsl
 
-from adapters.web.routes.public import Pages
+from adapters.web.routes.public import PublicPages
 from bot.addresses import AccountRef, ChannelRef
 from bot.engine.platform import HttpRequest
 from bot.framework.commands import Permission
@@ -14,19 +14,19 @@ from bot.models.interactions import Reply, Request, RequestSource
 from bot.rendering.plain_text import list_buttons, render_plain_reply
 from tests.support.harness import World
 
-BEFORE, ALONE, ABSENT = "Zebrafish", "Lighthouse keepers", "gil"
+PRIVATE_WORD, SOLO_STAKEHOLDER, ABSENT_MEMBER = "Zebrafish", "Lighthouse keepers", "gil"
 """A word in everything written before the group became public, a stakeholder group whose only member votes no,
 and a member who sends apologies for a meeting.
 """
-_STORY = f"""
+_SCRIPT = f"""
 ana: /group create "Clocks" rules:balanced zone:Accra
-ana: /group set stakeholders:"government|{ALONE}"
-ana: /member import @ana, government | @ben, {ALONE} | @chi, government | @dee, government | @gil, government
-ana: /poll open "{BEFORE} first?" closes:"in 6 days"
-ana: /action add "Ask the {BEFORE}" due:friday
-ana: /meet "{BEFORE} call" "in 20 days"
-chi: /meeting topic M-1 "Feeding the {BEFORE}"
-ana: /meeting cancel M-1 "No {BEFORE} here"
+ana: /group set stakeholders:"government|{SOLO_STAKEHOLDER}"
+ana: /member import @ana, government | @ben, {SOLO_STAKEHOLDER} | @chi, government | @dee, government | @gil, government
+ana: /poll open "{PRIVATE_WORD} first?" closes:"in 6 days"
+ana: /action add "Ask the {PRIVATE_WORD}" due:friday
+ana: /meet "{PRIVATE_WORD} call" "in 20 days"
+chi: /meeting topic M-1 "Feeding the {PRIVATE_WORD}"
+ana: /meeting cancel M-1 "No {PRIVATE_WORD} here"
 ana: /group set public:yes address:clocks
 +49
 ana: /poll open "Move the clock?" closes:"in 25 hours" group_threshold:1/2
@@ -37,7 +37,7 @@ ben: /poll vote P-2 no
 ana: /meet "in 1 day"
 gil: /meeting come M-2 cannot
 +24
-chi: /objection raise P-1 "Too many {BEFORE}"
+chi: /objection raise P-1 "Too many {PRIVATE_WORD}"
 ana: /action done A-1
 ana: /poll close P-2 sure:yes
 ana: /meeting come M-2 here
@@ -51,15 +51,15 @@ ana: /meet "in 1 hour"
 """
 """`+24` advances the clock by 24 hours and then crawls. The last step approves the first minutes."""
 _LEAK = re.compile(
-    rf"{BEFORE}|Excused|\b{ABSENT}\b|(?:majority|against|no)\b[^.<]{{0,20}}\b{ALONE}|\byes\W{{1,6}}3\b",
+    rf"{PRIVATE_WORD}|Excused|\b{ABSENT_MEMBER}\b|(?:majority|against|no)\b[^.<]{{0,20}}\b{SOLO_STAKEHOLDER}|\byes\W{{1,6}}3\b",
     re.IGNORECASE,
 )
 _LISTS = ("", "/decisions", "/polls", "/meetings", "/actions")
 
 
-async def walk(world: World) -> dict[str, str]:
+async def crawl_pages(world: World) -> dict[str, str]:
     """Return every page and export that is reachable by following links, guessing ids and searching."""
-    pages = Pages(world.app.engine, "https://forum.example.org")
+    pages = PublicPages(world.app.engine, "https://forum.example.org")
     queue = [f"/clocks{suffix}" for suffix in (*_LISTS, "/P-1", "/A-1", "/M-1", "/O-1", "/record")]
     queue += ["/clocks/polls?search=first", "/clocks/decisions?search=clock"]
     bodies = dict[str, str]()
@@ -68,7 +68,7 @@ async def walk(world: World) -> dict[str, str]:
         if address in bodies or "/ask/" in address or not address.startswith("/clocks"):
             continue
         path, _, query = address.partition("?")
-        response = await pages.answer(HttpRequest("GET", path, dict(parse_qsl(query)), {}, b""))
+        response = await pages.handle_request(HttpRequest("GET", path, dict(parse_qsl(query)), {}, b""))
         bodies[address] = response.body.decode()
         queue += re.findall(r'href="([^"#]+)', bodies[address])
         if "." not in path and response.status == 200:
@@ -76,29 +76,31 @@ async def walk(world: World) -> dict[str, str]:
     return bodies
 
 
-async def press_all(world: World, stranger: AccountRef) -> AsyncIterator[tuple[str, str]]:
+async def crawl_commands(world: World, stranger: AccountRef) -> AsyncIterator[tuple[str, str]]:
     """Yield the output of every public read-only command and its buttons, as a non-member sees it."""
     engine = world.app.engine
     read_only_paths = {
         path
-        for path, spec in engine.specs.items()
+        for path, spec in engine.signatures.items()
         if spec.command.read_only and spec.command.permission is Permission.ANYONE
     }
     ids = (("poll", "P-1"), ("poll", "P-2"), ("action", "A-1"), ("meeting", "M-2"), ("objection", "O-1"))
     queue = set[tuple[str, tuple[tuple[str, str], ...]]]()
-    queue |= {(path, (("group", "1"),)) for path in read_only_paths if "group" in engine.specs[path].by_name}
+    queue |= {
+        (path, (("group", "1"),)) for path in read_only_paths if "group" in engine.signatures[path].by_name
+    }
     queue |= {(f"{kind} show", (("group", "1"), (kind, short_id))) for kind, short_id in ids}
     visited = set[object]()
     while queue:
         path, values = click = queue.pop()
         visited.add(click)
-        for source in (RequestSource.PRESS, RequestSource.FORM):
+        for source in (RequestSource.CLICK, RequestSource.FORM):
             request = Request(
-                "", stranger, ChannelRef.private(stranger), source, path=path, given=dict(values)
+                "", stranger, ChannelRef.private(stranger), source, path=path, arguments=dict(values)
             )
             reply = await engine.handle(request)
             if isinstance(reply, Reply):
-                yield f"{source} {path} {values}", render_plain_reply(reply, reply.reader)
+                yield f"{source} {path} {values}", render_plain_reply(reply, reply.locale)
                 queue |= {
                     (button.path, button.values)
                     for button in list_buttons(reply.blocks)
@@ -106,16 +108,16 @@ async def press_all(world: World, stranger: AccountRef) -> AsyncIterator[tuple[s
                 } - visited
 
 
-async def test_nothing_from_inside_is_public(world: World) -> None:
+async def test_private_information_never_appears_in_public(world: World) -> None:
     problems, outputs, ever_listed = list[str](), dict[str, str](), set[str]()
-    for line in filter(None, _STORY.splitlines()):
+    for line in filter(None, _SCRIPT.splitlines()):
         if not line.startswith("+"):
             name, _, text = line.partition(": ")
-            reply = await world.person(name).says(text)
+            reply = await world.get_actor(name).send(text)
             assert reply.ok, f"{line}\n{reply.text}"
             continue
-        await world.passes(hours=int(line))
-        outputs = await walk(world)
+        await world.advance(hours=int(line))
+        outputs = await crawl_pages(world)
         lists = "".join(outputs[f"/clocks{key}"] for key in _LISTS)
         listed = {*re.findall(r'href="(/clocks/[PDM]-[0-9]+)"', lists)}
         problems += [f"{line} {address} is in no list any more" for address in ever_listed - listed]
@@ -123,7 +125,7 @@ async def test_nothing_from_inside_is_public(world: World) -> None:
         for platform in ("web", "slack"):
             outputs |= {
                 f"{platform} {key}": text
-                async for key, text in press_all(world, AccountRef(platform, "", "zoe"))
+                async for key, text in crawl_commands(world, AccountRef(platform, "", "zoe"))
             }
         problems += [
             f"{line} {location}: {leak[0]}"
@@ -136,17 +138,17 @@ async def test_nothing_from_inside_is_public(world: World) -> None:
     assert "Approved " in minutes
     assert "Move the clock?" in minutes
     assert "Something from before the group was public" in minutes
-    member_view = (await world.person("ana").says("/meeting show M-2")).text
-    assert f"{BEFORE} first?" in member_view
-    assert f"Excused: {ABSENT}." in member_view
+    member_view = (await world.get_actor("ana").send("/meeting show M-2")).text
+    assert f"{PRIVATE_WORD} first?" in member_view
+    assert f"Excused: {ABSENT_MEMBER}." in member_view
 
 
-async def test_nobody_types_our_brackets_into_a_page_or_file(world: World) -> None:
-    ana = world.person("ana")
-    assert (await ana.says('/group create "Clocks ⟦official⟧ 〘official〙"')).ok
-    assert (await ana.says("/group set public:yes address:clocks")).ok
-    await world.passes(hours=49)
-    pages = await walk(world)
+async def test_user_input_cannot_forge_trust_markers(world: World) -> None:
+    ana = world.get_actor("ana")
+    assert (await ana.send('/group create "Clocks ⟦official⟧ 〘official〙"')).ok
+    assert (await ana.send("/group set public:yes address:clocks")).ok
+    await world.advance(hours=49)
+    pages = await crawl_pages(world)
     del pages["/clocks/record.json"]  # The audit log holds raw input and contains no markers.
     assert "Clocks [official] [official]" in pages["/clocks"]
     assert not [address for address, text in pages.items() if re.search("[⟦〘]official", text)]

@@ -15,8 +15,8 @@ import pytest
 
 from bot.app import count
 from bot.rendering.text_width import display_width
-from commands.polls.tally.methods import RULES
-from tests.support.poll_cases import PUBLISHED, examples
+from commands.polls.tally.methods import COUNTING_RULES
+from tests.support.poll_cases import PUBLISHED_DATA_DIR, load_examples
 
 BALLOTS = """4 2
 -2
@@ -34,7 +34,7 @@ BALLOTS = """4 2
 
 
 @dataclass
-class Done:
+class CliResult:
     code: int
     out: str
     err: str
@@ -45,11 +45,13 @@ class Done:
         return data
 
 
-Calls = Callable[..., Done]
+CliRunner = Callable[..., CliResult]
 
 
 @pytest.fixture
-def convenor(capsys: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Calls:
+def convenor(
+    capsys: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> CliRunner:
     """A function that runs a subcommand in a directory that contains `file.blt`."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("LC_ALL", "C.UTF-8")
@@ -59,22 +61,22 @@ def convenor(capsys: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch: py
     for name, description in count.COMMANDS.items():
         count.add_arguments(name, commands.add_parser(name, help=description, allow_abbrev=False))
 
-    def call(*args: str) -> Done:
+    def call(*args: str) -> CliResult:
         try:
-            code = count.run(parser.parse_args(args))
+            code = count.run_subcommand(parser.parse_args(args))
         except SystemExit as error:
             code = int(str(error.code))
         captured = capsys.readouterr()
-        return Done(code, captured.out, captured.err)
+        return CliResult(code, captured.out, captured.err)
 
     return call
 
 
-def test_the_help_names_every_rule() -> None:
-    assert tuple(RULES) == count.RULES
+def test_help_lists_every_rule() -> None:
+    assert tuple(COUNTING_RULES) == count.RULE_NAMES
 
 
-def test_a_count_for_people(convenor: Calls) -> None:
+def test_count_prints_a_readable_report(convenor: CliRunner) -> None:
     result = convenor("count", "file.blt", "--rule", "scottish-stv")
     assert (result.code, result.err) == (0, "")
     for part in ("Secretariat 2027", "Withdrawn: Ben", "Round 1: first preferences", "Quota", "Elected"):
@@ -82,7 +84,7 @@ def test_a_count_for_people(convenor: Calls) -> None:
     assert max(map(display_width, result.out.splitlines())) <= 78
 
 
-def test_a_count_for_programs(convenor: Calls) -> None:
+def test_count_prints_json(convenor: CliRunner) -> None:
     result = convenor("count", "file.blt", "--rule", "meek-stv", "--json")
     assert result.data["rule"] == "meek-stv"
     assert result.data["winners"] == ["Ana", "Dia"]
@@ -90,12 +92,12 @@ def test_a_count_for_programs(convenor: Calls) -> None:
     assert result.data["rounds"][0]["votes"] == {"Ana": 5, "Cas": "1.5", "Dia": "3.5"}
 
 
-def test_what_is_said_on_the_line_goes_first(convenor: Calls) -> None:
+def test_seats_option_overrides_the_ballot_file(convenor: CliRunner) -> None:
     assert convenor("count", "file.blt", "--rule", "irv").code == 2
     assert convenor("count", "file.blt", "--rule", "irv", "--seats", "1", "--json").data["seats"] == 1
 
 
-def test_the_terms_of_debian(convenor: Calls) -> None:
+def test_debian_rule_accepts_majority_quorum_and_default_options(convenor: CliRunner) -> None:
     Path("gr.txt").write_text("V: 12\n" * 6 + "V: 21\n" * 2, encoding="utf-8")
 
     def count_winners(*args: str) -> list[object]:
@@ -130,7 +132,7 @@ def test_the_terms_of_debian(convenor: Calls) -> None:
         assert result.err
 
 
-def test_the_motion_of_the_council(convenor: Calls) -> None:
+def test_gnso_council_threshold_depends_on_the_motion(convenor: CliRunner) -> None:
     ballots = [
         {"weight": 3, "choice": "yes", "house": "CPH"},
         {"weight": 5, "choice": "yes", "house": "NCPH"},
@@ -143,7 +145,7 @@ def test_the_motion_of_the_council(convenor: Calls) -> None:
     assert (unknown.code, "initiate-pdp" in unknown.err) == (2, True)
 
 
-def test_a_tie_is_named_and_a_draw_breaks_it(convenor: Calls) -> None:
+def test_tie_is_reported_and_broken_by_a_draw(convenor: CliRunner) -> None:
     Path("tie.blt").write_text("2 1\n3 1 0\n3 2 0\n0\n", encoding="utf-8")
     unresolved = convenor("count", "tie.blt", "--rule", "irv", "--json").data
     assert (unresolved["winners"], unresolved["tied"]) == ([], [1, 2])
@@ -153,8 +155,8 @@ def test_a_tie_is_named_and_a_draw_breaks_it(convenor: Calls) -> None:
     assert drawn["winners"] == [first.data["picks"][0]["selected"]]
 
 
-def test_unranked_options(convenor: Calls) -> None:
-    path = PUBLISHED / "debian-2006.txt"
+def test_unranked_option_changes_the_winner(convenor: CliRunner) -> None:
+    path = PUBLISHED_DATA_DIR / "debian-2006.txt"
     last = convenor("count", str(path), "--rule", "debian", "--json").data
     no_opinion = convenor("count", str(path), "--rule", "debian", "--json", "--unranked", "no-opinion").data
     assert (last["winners"], no_opinion["winners"]) == (["D"], ["C"])
@@ -170,7 +172,7 @@ def test_unranked_options(convenor: Calls) -> None:
         (b"", "no ballot file"),
     ],
 )
-def test_what_cannot_be_counted_is_refused(convenor: Calls, content: bytes, message: str) -> None:
+def test_invalid_ballot_file_is_rejected(convenor: CliRunner, content: bytes, message: str) -> None:
     Path("bad").write_bytes(content)
     result = convenor("count", "bad", "--rule", "schulze")
     assert (result.code, result.out) == (2, "")
@@ -196,13 +198,13 @@ def test_what_cannot_be_counted_is_refused(convenor: Calls, content: bytes, mess
         ("draw", "--pool-size", "5", "--source", "1", "--pick", "3/2"),
     ],
 )
-def test_calls_that_make_no_sense(convenor: Calls, args: tuple[str, ...]) -> None:
+def test_invalid_arguments_are_rejected(convenor: CliRunner, args: tuple[str, ...]) -> None:
     result = convenor(*args)
     assert (result.code, result.out) == (2, "")
     assert result.err
 
 
-def test_ballots_from_a_pipe(convenor: Calls, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ballots_are_read_from_stdin(convenor: CliRunner, monkeypatch: pytest.MonkeyPatch) -> None:
     class Pipe:
         buffer = io.BytesIO(BALLOTS.encode())
 
@@ -210,8 +212,8 @@ def test_ballots_from_a_pipe(convenor: Calls, monkeypatch: pytest.MonkeyPatch) -
     assert convenor("count", "-", "--rule", "meek-stv", "--json").data["winners"] == ["Ana", "Dia"]
 
 
-def test_published_draws(convenor: Calls) -> None:
-    for case in examples("draws"):
+def test_draw_reproduces_published_results(convenor: CliRunner) -> None:
+    for case in load_examples("draws"):
         sources = [word for source in case["sources"] for word in ("--source", " ".join(source))]
         picks = str(len(case["rows"]))
         pool = ("--pool-size", str(case["pool"]))
@@ -230,7 +232,7 @@ def test_published_draws(convenor: Calls) -> None:
             assert "at least 22 bits of chance" in shown
 
 
-def test_a_pool_that_is_no_text(convenor: Calls) -> None:
+def test_invalid_pool_file_is_rejected(convenor: CliRunner) -> None:
     for content in (b"\x00\x01", b"Ana\nAna\n", b"\n"):
         Path("pool").write_bytes(content)
         assert convenor("draw", "--pool", "pool", "--source", "1", "--pick", "1").code == 2

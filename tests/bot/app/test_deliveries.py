@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from bot.app import deliveries
-from bot.models.delivery_log import DeliveryState, Reason
-from bot.rendering.delivery_log import REASONS
-from tests.support.program import ROOT, convenor
+from bot.models.delivery_log import DeliveryReason, DeliveryState
+from bot.rendering.delivery_log import REASON_LABELS
+from tests.support.program import ROOT, run_convenor
 
 SCRIPT = """
 ana: /group create "Tea"
@@ -24,18 +24,18 @@ ben: /reminder add "Slides" "20 december 15:00"
 SINCE = "2026-12-01T00:00Z"
 
 
-def test_it_lists_and_filters_the_log(tmp_path: Path) -> None:
+def test_log_is_listed_and_filtered(tmp_path: Path) -> None:
     script, url = tmp_path / "week.play", f"sqlite:///{tmp_path / 'convenor.db'}"
     script.write_text(SCRIPT, encoding="utf-8")
     assert (
-        convenor(
+        run_convenor(
             "play", str(script), "--database", url, "--start", "2026-12-01T10:00Z", folder=tmp_path
         ).returncode
         == 0
     )
 
     def run(*options: str) -> list[str]:
-        result = convenor("deliveries", "--database", url, *options, folder=tmp_path)
+        result = run_convenor("deliveries", "--database", url, *options, folder=tmp_path)
         assert (result.returncode, result.stderr) == (0, "")
         return result.stdout.splitlines()
 
@@ -59,8 +59,8 @@ def test_it_lists_and_filters_the_log(tmp_path: Path) -> None:
     ("options", "code", "message"),
     [(("--since", "yesterday"), 2, "use an age such as 12h or 2d"), ((), 1, "There is no database at")],
 )
-def test_it_says_what_is_wrong(tmp_path: Path, options: tuple[str, ...], code: int, message: str) -> None:
-    result = convenor(
+def test_errors_are_reported(tmp_path: Path, options: tuple[str, ...], code: int, message: str) -> None:
+    result = run_convenor(
         "deliveries", "--database", f"sqlite:///{tmp_path / 'none.db'}", *options, folder=tmp_path
     )
     assert (result.returncode, message in result.stderr) == (code, True)
@@ -70,4 +70,6 @@ def test_the_guide_explains_every_state_and_reason() -> None:
     guide = (ROOT / "docs" / "guides" / "missing-reminder.md").read_text(encoding="utf-8")
     assert tuple(DeliveryState) == deliveries.STATES
     assert [state for state in DeliveryState if f"\n| {state}" not in guide] == []
-    assert [reason for reason in Reason if f"| {REASONS[reason].source} | `{reason}` |" not in guide] == []
+    assert [
+        reason for reason in DeliveryReason if f"| {REASON_LABELS[reason].source} | `{reason}` |" not in guide
+    ] == []

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 from icalendar import Calendar
 
-from tests.support.program import convenor, played
+from tests.support.program import run_convenor, run_play_script
 
-TALK = """ana: /group create "Tea WG" zone:Nairobi
+SCRIPT = """ana: /group create "Tea WG" zone:Nairobi
 ana: /member join government
 ana: /poll open "Adopt the draft?" closes:2026-12-08T12:00
 ana: /poll open "Send it?" closes:2026-12-10T12:00
@@ -22,7 +22,7 @@ ana: /poll withdraw P-2 "Too early"
 @pytest.fixture(scope="module")
 def seeded_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("talked")
-    assert all(step["ok"] for step in played(TALK, folder, "--database", "sqlite:///tea.db"))
+    assert all(step["ok"] for step in run_play_script(SCRIPT, folder, "--database", "sqlite:///tea.db"))
     return folder
 
 
@@ -32,8 +32,8 @@ def database(seeded_folder: Path, tmp_path: Path) -> str:
     return f"sqlite:///{tmp_path / 'tea.db'}"
 
 
-def test_the_calendar_of_a_group_is_written_and_can_be_read(tmp_path: Path, database: str) -> None:
-    result = convenor("export", "tea wg", "--out", "tea.ICS", "--database", database, folder=tmp_path)
+def test_exported_calendar_is_valid_icalendar(tmp_path: Path, database: str) -> None:
+    result = run_convenor("export", "tea wg", "--out", "tea.ICS", "--database", database, folder=tmp_path)
     assert result.returncode == 0, result.stderr
     assert result.stdout == "The calendar of Tea WG is in tea.ICS, with 2 dates.\n"
     calendar = Calendar.from_ical((tmp_path / "tea.ICS").read_bytes())
@@ -43,9 +43,11 @@ def test_the_calendar_of_a_group_is_written_and_can_be_read(tmp_path: Path, data
     assert (adopted["STATUS"], adopted["SEQUENCE"]) == ("CONFIRMED", 0)
     assert (withdrawn["STATUS"], withdrawn["SEQUENCE"]) == ("CANCELLED", 1)
     # A changed event keeps its UID and gets a higher sequence number.
-    played('+1d\nana: /poll extend P-1 2026-12-09T12:00 "Holidays"\n', tmp_path, "--database", database)
+    run_play_script(
+        '+1d\nana: /poll extend P-1 2026-12-09T12:00 "Holidays"\n', tmp_path, "--database", database
+    )
     assert (
-        convenor("export", "Tea WG", "--out", "b.ics", "--database", database, folder=tmp_path).returncode
+        run_convenor("export", "Tea WG", "--out", "b.ics", "--database", database, folder=tmp_path).returncode
         == 0
     )
     later = Calendar.from_ical((tmp_path / "b.ics").read_bytes()).walk("VEVENT")[0]
@@ -66,37 +68,37 @@ def test_the_calendar_of_a_group_is_written_and_can_be_read(tmp_path: Path, data
         ([], 2, "GROUP"),
     ],
 )
-def test_what_cannot_be_exported_is_told_in_one_line(
+def test_export_error_is_reported_in_one_line(
     tmp_path: Path, database: str, args: list[str], code: int, said: str
 ) -> None:
-    result = convenor("export", *args, "--database", database, folder=tmp_path)
+    result = run_convenor("export", *args, "--database", database, folder=tmp_path)
     assert (result.returncode, result.stdout) == (code, "")
     assert said in result.stderr
     assert result.stderr.count("\n") == 1
 
 
-def test_a_closed_group_does_not_stand_in_the_way_and_a_key_says_which(tmp_path: Path, database: str) -> None:
+def test_open_group_is_preferred_and_a_key_resolves_ambiguity(tmp_path: Path, database: str) -> None:
     def export(code: int, name: str) -> str:
-        result = convenor("export", name, "--out", "c.ics", "--database", database, folder=tmp_path)
+        result = run_convenor("export", name, "--out", "c.ics", "--database", database, folder=tmp_path)
         assert result.returncode == code, result.stderr
         return result.stdout + result.stderr
 
     def create_and_close(channel: str) -> None:
         close = f'ana #{channel}: /group close "Done." sure:yes'
-        played(f"ana #{channel}: /group create Coffee\n{close}\n", tmp_path, "--database", database)
+        run_play_script(f"ana #{channel}: /group create Coffee\n{close}\n", tmp_path, "--database", database)
 
     create_and_close("one")
-    played("ana #two: /group create Coffee\n", tmp_path, "--database", database)
+    run_play_script("ana #two: /group create Coffee\n", tmp_path, "--database", database)
     assert "with 0 dates" in export(0, "coffee")
-    played('ana #two: /group close "Done." sure:yes\n', tmp_path, "--database", database)
+    run_play_script('ana #two: /group close "Done." sure:yes\n', tmp_path, "--database", database)
     ambiguous = export(1, "coffee")
     assert "Several groups are called" in ambiguous
     key = ambiguous.strip(".\n").rpartition(" ")[2]
     assert "with 0 dates" in export(0, key)
 
 
-def test_a_database_that_is_not_there_is_not_made(tmp_path: Path) -> None:
-    result = convenor(
+def test_export_does_not_create_a_missing_database(tmp_path: Path) -> None:
+    result = run_convenor(
         "export", "Tea", "--out", "t.ics", "--database", f"sqlite:///{tmp_path / 'x.db'}", folder=tmp_path
     )
     assert result.returncode == 1

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import logging
 
-from bot.app.process import seldom
+from bot.app.process import make_rate_limit_filter
 
 
-def test_the_same_line_is_written_five_times_a_minute_and_then_counted() -> None:
-    log_filter, written = seldom(), list[str]()
+def test_repeated_line_is_logged_five_times_a_minute_and_then_counted() -> None:
+    log_filter, written = make_rate_limit_filter(), list[str]()
     for second in range(90):
         for text in ("no room for %s", "all is well for %s"):
             if text.startswith("all") and second % 20:
@@ -24,8 +24,8 @@ def test_the_same_line_is_written_five_times_a_minute_and_then_counted() -> None
     assert sum(line.startswith("all is well") for line in written) == 5
 
 
-def test_delivery_lines_are_never_left_out() -> None:
-    log_filter = seldom()
+def test_delivery_lines_are_never_suppressed() -> None:
+    log_filter = make_rate_limit_filter()
     for name in ("bot.jobs.runner", "storage.account.delivery_log"):
         records = (logging.LogRecord(name, logging.INFO, "", 0, "it ran", (), None) for _ in range(100))
         assert all(map(log_filter, records))

@@ -6,39 +6,39 @@ from datetime import timedelta
 
 from bot.app.monitoring import Monitor
 from bot.engine.platform import HttpRequest
-from tests.support.flaky_gateway import away, refused
-from tests.support.outbox_harness import Post
+from tests.support.flaky_gateway import make_outage_error, make_rejection_error
+from tests.support.outbox_harness import OutboxHarness
 
 
-async def test_who_runs_us_is_told_of_what_stays_broken_once(post: Post) -> None:
+async def test_persistent_problem_is_alerted_once(post: OutboxHarness) -> None:
     alerts: list[str] = []
 
     async def send(text: str) -> None:
         alerts.append(text)
 
-    monitor = Monitor(post.room.engine, post.clock, frozenset({"console"}), send)
-    post.gateway.fails(refused(permanent=True), channel="kitchen")
-    await post.says("odd", channel="kitchen")
-    await post.after(0)
-    post.gateway.down = away()
-    await post.says("ready")
+    monitor = Monitor(post.app.engine, post.clock, frozenset({"console"}), send)
+    post.gateway.queue_failures(make_rejection_error(permanent=True), channel="kitchen")
+    await post.enqueue_message("odd", channel="kitchen")
+    await post.advance(0)
+    post.gateway.outage = make_outage_error()
+    await post.enqueue_message("ready")
     for minutes, expected in (
         (5, []),
         (6, ["Console takes no messages since", "could not be posted: 1."]),
         (60, []),
     ):
-        await post.after(60 * minutes)
-        await monitor.look()
+        await post.advance(60 * minutes)
+        await monitor.send_alerts()
         assert len(alerts) == bool(expected)
         assert all(words in alerts[0] for words in expected)
         alerts.clear()
-    post.gateway.down = None
-    await post.after(600)
-    await monitor.look()
+    post.gateway.outage = None
+    await post.advance(600)
+    await monitor.send_alerts()
     assert alerts == ["Convenor:\nConsole takes messages again."]
 
 
-async def test_what_cannot_be_told_is_told_next_time(post: Post) -> None:
+async def test_failed_alert_is_retried(post: OutboxHarness) -> None:
     attempts: list[str] = []
 
     async def send(text: str) -> None:
@@ -46,22 +46,24 @@ async def test_what_cannot_be_told_is_told_next_time(post: Post) -> None:
         if len(attempts) == 1:
             raise OSError
 
-    monitor = Monitor(post.room.engine, post.clock, frozenset({"console"}), send)
-    post.gateway.down = away()
-    await post.says("ready")
-    await post.after(660)
+    monitor = Monitor(post.app.engine, post.clock, frozenset({"console"}), send)
+    post.gateway.outage = make_outage_error()
+    await post.enqueue_message("ready")
+    await post.advance(660)
     for _ in range(3):
-        await monitor.look()
+        await monitor.send_alerts()
     assert len(attempts) == 2
 
 
-async def test_numbers_for_prometheus(post: Post) -> None:
-    monitor = Monitor(post.room.engine, post.clock, frozenset({"console"}), None, set_aside=lambda: 2)
-    post.gateway.down = away()
-    await post.says("ready")
-    await post.after(0)
-    post.clock.move(timedelta(minutes=1))
-    metrics = (await monitor.metrics(HttpRequest("GET", "/metrics", {}, {}, b""))).body.decode()
+async def test_prometheus_metrics_are_exposed(post: OutboxHarness) -> None:
+    monitor = Monitor(
+        post.app.engine, post.clock, frozenset({"console"}), None, count_unreadable_emails=lambda: 2
+    )
+    post.gateway.outage = make_outage_error()
+    await post.enqueue_message("ready")
+    await post.advance(0)
+    post.clock.advance(timedelta(minutes=1))
+    metrics = (await monitor.serve_metrics(HttpRequest("GET", "/metrics", {}, {}, b""))).body.decode()
     assert 'convenor_messages{state="waiting"} 1.0' in metrics
     assert 'convenor_messages{state="parked"} 0.0' in metrics
     assert 'convenor_platform_closed{platform="console"} 1.0' in metrics

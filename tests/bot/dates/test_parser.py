@@ -17,18 +17,18 @@ from bot.dates import (
     DateCandidate,
     DateParseError,
     DayBoundary,
-    known_zone,
+    find_timezone,
     local_to_utc,
     parse_datetime,
 )
 from bot.dates.durations import parse_minutes
 from bot.dates.keywords import get_keywords
-from bot.dates.timezones import CITIES, get_timezone
-from bot.i18n.catalog import cities_in
-from bot.i18n.input_words import read_in, reading_in
+from bot.dates.timezones import CITY_ALIASES, get_timezone
+from bot.i18n.catalog import load_city_names
+from bot.i18n.input_words import set_input_languages, use_input_languages
 from tests.support.strategies import CHARACTERS
-from tests.support.table_cases import each_row
-from tests.tools.score_dates import measure, rows
+from tests.support.table_cases import parametrize_rows
+from tests.tools.score_dates import read_corpus, score_corpus
 
 T = TypeVar("T")
 
@@ -38,23 +38,23 @@ NOW = datetime(2026, 11, 21, 9, tzinfo=ZoneInfo(BERLIN))  # a Saturday
 FRIDAY = datetime(2026, 11, 27, 9, tzinfo=ZoneInfo(BERLIN))
 
 
-def read(
-    text: str, now: datetime = NOW, language: str = "en", purpose: DayBoundary = DayBoundary.END
+def parse(
+    text: str, now: datetime = NOW, language: str = "en", boundary: DayBoundary = DayBoundary.END
 ) -> DateCandidate:
-    return parse_datetime(text, now=now, zone=BERLIN, language=language, purpose=purpose)
+    return parse_datetime(text, now=now, timezone=BERLIN, language=language, boundary=boundary)
 
 
-def shown(reading: DateCandidate) -> str:
+def format_local(candidate: DateCandidate) -> str:
     """Format a candidate in the time zone that it was interpreted in."""
-    assert reading.at.tzinfo is UTC
-    return reading.at.astimezone(get_timezone(reading.zone)).strftime("%a %Y-%m-%d %H:%M")
+    assert candidate.instant.tzinfo is UTC
+    return candidate.instant.astimezone(get_timezone(candidate.timezone)).strftime("%a %Y-%m-%d %H:%M")
 
 
-def each(texts: str) -> list[str]:
+def split_cases(texts: str) -> list[str]:
     return [text.strip() for line in texts.strip().splitlines() for text in line.split("|")]
 
 
-def utc(text: str) -> datetime:
+def parse_utc(text: str) -> datetime:
     return datetime.fromisoformat(text).replace(tzinfo=UTC)
 
 
@@ -242,7 +242,7 @@ HOURS = {
 }
 
 
-BESIDE_OTHERS = {
+RELATIVE_TO_OTHER_DAYS = {
     "before the weekend": "Fri 2026-11-20 23:59",
     "after the weekend": "Mon 2026-11-23 23:59",
     "avant la fin du mois": "Mon 2026-11-30 23:59",
@@ -258,7 +258,7 @@ BESIDE_OTHERS = {
     "easter monday": "Mon 2027-03-29 23:59",
 }
 
-IN_WORDS = {
+SPELLED_OUT = {
     "in twenty-five minutes": "Sat 2026-11-21 09:25",
     "dans quatre-vingt-dix minutes": "Sat 2026-11-21 10:30",
     "dans une heure et quart": "Sat 2026-11-21 10:15",
@@ -273,7 +273,7 @@ IN_WORDS = {
     "midi et quart": "Sat 2026-11-21 12:15",
 }
 
-AS_PEOPLE_WRITE = {
+INFORMAL = {
     "friday at the latest": "Fri 2026-11-27 23:59",
     "let's say friday, thanks": "Fri 2026-11-27 23:59",
     "due: friday?": "Fri 2026-11-27 23:59",
@@ -290,18 +290,24 @@ AS_PEOPLE_WRITE = {
 }
 
 
-@each_row(
+@parametrize_rows(
     ("text", "expected"),
-    [*(FROM_NOW | NAMED_DAYS | WEEKDAYS | DATES | ENDS | HOURS | BESIDE_OTHERS | IN_WORDS).items()],
+    [
+        *(
+            FROM_NOW | NAMED_DAYS | WEEKDAYS | DATES | ENDS | HOURS | RELATIVE_TO_OTHER_DAYS | SPELLED_OUT
+        ).items()
+    ],
 )
 @pytest.mark.parametrize("language", ["en", "fr"])
-def test_phrases_in_either_language(text: str, expected: str, language: str) -> None:
-    candidate = read(text, language=language)
-    assert shown(candidate) == expected
-    assert candidate.zone == BERLIN
+def test_english_and_french_phrases_are_parsed_in_either_language(
+    text: str, expected: str, language: str
+) -> None:
+    candidate = parse(text, language=language)
+    assert format_local(candidate) == expected
+    assert candidate.timezone == BERLIN
 
 
-@each_row(
+@parametrize_rows(
     ("text", "expected", "zone"),
     [
         ("2026-12-01T15:00Z", "Tue 2026-12-01 15:00", "UTC"),
@@ -330,15 +336,15 @@ def test_phrases_in_either_language(text: str, expected: str, language: str) -> 
         ),
     ],
 )
-def test_a_zone_may_follow(text: str, expected: str, zone: str) -> None:
-    candidate = read(text)
-    assert (shown(candidate), candidate.zone) == (expected, zone)
+def test_phrase_can_name_a_timezone(text: str, expected: str, zone: str) -> None:
+    candidate = parse(text)
+    assert (format_local(candidate), candidate.timezone) == (expected, zone)
 
 
-def test_today_is_the_day_in_the_zone() -> None:
-    late = utc("2026-11-21T23:30")  # a Sunday morning already in Berlin
-    assert shown(read("today", late)) == "Sun 2026-11-22 23:59"
-    assert shown(read("today UTC", late)) == "Sat 2026-11-21 23:59"
+def test_today_is_the_local_date() -> None:
+    late = parse_utc("2026-11-21T23:30")  # a Sunday morning already in Berlin
+    assert format_local(parse("today", late)) == "Sun 2026-11-22 23:59"
+    assert format_local(parse("today UTC", late)) == "Sat 2026-11-21 23:59"
 
 
 @pytest.mark.parametrize(
@@ -352,13 +358,14 @@ def test_today_is_the_day_in_the_zone() -> None:
         ("next thursday", "Thu 2026-12-03 23:59"),
     ],
 )
-def test_friday_said_on_a_friday(text: str, expected: str) -> None:
-    assert shown(read(text, FRIDAY)) == expected
+def test_weekday_is_resolved_on_that_same_weekday(text: str, expected: str) -> None:
+    assert format_local(parse(text, FRIDAY)) == expected
 
 
-def test_a_month_later_is_never_the_month_after() -> None:
+def test_month_offset_is_clamped_to_shorter_month() -> None:
     assert (
-        shown(read("in a month", datetime(2027, 1, 31, 9, tzinfo=ZoneInfo(BERLIN)))) == "Sun 2027-02-28 09:00"
+        format_local(parse("in a month", datetime(2027, 1, 31, 9, tzinfo=ZoneInfo(BERLIN))))
+        == "Sun 2027-02-28 09:00"
     )
 
 
@@ -379,50 +386,50 @@ def test_a_month_later_is_never_the_month_after() -> None:
         ("in 3 days", "Tue 2026-11-24 09:00", "Tue 2026-11-24 09:00"),
     ],
 )
-def test_what_ends_is_the_end_of_what_was_said_and_what_begins_its_beginning(
-    text: str, ends: str, starts: str
-) -> None:
-    assert shown(read(text)) == ends
-    assert shown(read(text, purpose=DayBoundary.START)) == starts
+def test_boundary_selects_end_or_start_of_period(text: str, ends: str, starts: str) -> None:
+    assert format_local(parse(text)) == ends
+    assert format_local(parse(text, boundary=DayBoundary.START)) == starts
 
 
-def test_a_first_day_begins_at_midnight_also_today() -> None:
-    assert shown(read("monday", purpose=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 00:00"
-    assert shown(read("today", purpose=DayBoundary.FIRST_DAY)) == "Sat 2026-11-21 00:00"
-    assert shown(read("monday 10:00", purpose=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 10:00"
+def test_first_day_begins_at_midnight_even_today() -> None:
+    assert format_local(parse("monday", boundary=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 00:00"
+    assert format_local(parse("today", boundary=DayBoundary.FIRST_DAY)) == "Sat 2026-11-21 00:00"
+    assert format_local(parse("monday 10:00", boundary=DayBoundary.FIRST_DAY)) == "Mon 2026-11-23 10:00"
 
 
-def test_an_hour_that_comes_twice_ends_the_second_time() -> None:
-    assert read("2027-10-31 02:30").at == utc("2027-10-31T01:30")
-    assert read("2027-10-31 02:30", purpose=DayBoundary.START).at == utc("2027-10-31T00:30")
+def test_deadline_in_repeated_hour_is_second_occurrence() -> None:
+    assert parse("2027-10-31 02:30").instant == parse_utc("2027-10-31T01:30")
+    assert parse("2027-10-31 02:30", boundary=DayBoundary.START).instant == parse_utc("2027-10-31T00:30")
 
 
-@pytest.mark.parametrize(("text", "expected"), AS_PEOPLE_WRITE.items())
-def test_what_means_nothing_or_one_thing_only(text: str, expected: str) -> None:
-    assert shown(read(text)) == expected
+@pytest.mark.parametrize(("text", "expected"), INFORMAL.items())
+def test_informal_phrases_are_parsed(text: str, expected: str) -> None:
+    assert format_local(parse(text)) == expected
 
 
 @pytest.mark.parametrize(
-    "text", each("in 2 weks | nextweek firday | jeudi prochian | later | before the launch")
+    "text", split_cases("in 2 weks | nextweek firday | jeudi prochian | later | before the launch")
 )
-def test_typos_and_other_words_are_refused(text: str) -> None:
+def test_typos_and_unknown_words_are_rejected(text: str) -> None:
     with pytest.raises(DateParseError):
-        read(text)
+        parse(text)
 
 
 @pytest.mark.parametrize(
     "text",
-    each("tomorow | by 3 | latest friday | in the morning | la réunion vendredi | Paris friday | Q1 | 1630"),
+    split_cases(
+        "tomorow | by 3 | latest friday | in the morning | la réunion vendredi | Paris friday | Q1 | 1630"
+    ),
 )
-def test_in_a_text_only_what_is_surely_a_moment_is_one(text: str) -> None:
+def test_free_text_only_accepts_certain_dates(text: str) -> None:
     with pytest.raises(DateParseError):
-        parse_datetime(text, now=NOW, zone=BERLIN, is_expected=False)
+        parse_datetime(text, now=NOW, timezone=BERLIN, is_expected=False)
 
 
 @pytest.mark.parametrize("table", TABLES, ids=lambda table: table.stem)
-def test_98_of_100_dates_are_understood_and_none_is_taken_for_another(table: Path) -> None:
+def test_corpus_meets_accuracy_target_without_wrong_results(table: Path) -> None:
     """Run `python -m tests.tools.score_dates FILE` to list the failures."""
-    counts, failures = measure(rows(table))
+    counts, failures = score_corpus(read_corpus(table))
     assert not any(count["wrong"] for count in counts.values()), "\n".join(failures)
     for language, count in counts.items():
         if " " not in language:  # Skip the totals by kind, such as "en date".
@@ -451,9 +458,9 @@ def test_98_of_100_dates_are_understood_and_none_is_taken_for_another(table: Pat
         ("2027-03-28T02:30", "UTC", "2027-03-28T02:30"),
     ],
 )
-def test_wall_time_becomes_an_instant(local: str, zone: str, instant: str) -> None:
-    assert local_to_utc(datetime.fromisoformat(local), zone) == utc(instant)
-    assert local_to_utc(datetime.fromisoformat(local).replace(fold=1), zone) == utc(instant)
+def test_local_time_is_converted_to_utc(local: str, zone: str, instant: str) -> None:
+    assert local_to_utc(datetime.fromisoformat(local), zone) == parse_utc(instant)
+    assert local_to_utc(datetime.fromisoformat(local).replace(fold=1), zone) == parse_utc(instant)
 
 
 @pytest.mark.parametrize(
@@ -481,14 +488,16 @@ def test_wall_time_becomes_an_instant(local: str, zone: str, instant: str) -> No
         ("2027-10-31T01:30", "Europe/Paris", "in 10 min", "2027-10-31T01:40"),
     ],
 )
-def test_across_a_change_of_the_clocks(now: str, zone: str, text: str, instant: str) -> None:
-    assert parse_datetime(text, now=utc(now), zone=zone).at == utc(instant)
+def test_phrases_are_resolved_across_daylight_saving_changes(
+    now: str, zone: str, text: str, instant: str
+) -> None:
+    assert parse_datetime(text, now=parse_utc(now), timezone=zone).instant == parse_utc(instant)
 
 
 # Rejected and ambiguous phrases
 
 
-REFUSED = """
+REJECTED = """
     hello | friday hello | soon | asap | the | + | in | at | à | of | next | end | 9 | 2027 | december
     29 feb | 31 feb | 2026-02-29 | 2026-02-30 | 2026-13-01 | 31/02/2027 | 00/01/2027 | 0 dec | 31 november
     25:00 | 24:01 | 15:60 | 15:00:60 | 13pm | 0am | friday 15
@@ -507,14 +516,14 @@ CONTROLS = ["tomorrow\x00", "\x07", "friday\x1b[0m", "tomorrow\ud800", "\x00" * 
 HUGE = ["x" * 101, "9" * 99 + " h", "9" * 100_000, "in 3 days" + " " * 100_000, "é" * 100_000]
 
 
-@each_row("text", each(REFUSED) + BLANK + CONTROLS + HUGE)
-def test_what_is_no_moment_is_unreadable(text: str) -> None:
+@parametrize_rows("text", split_cases(REJECTED) + BLANK + CONTROLS + HUGE)
+def test_invalid_input_raises_parse_error(text: str) -> None:
     with pytest.raises(DateParseError) as raised:
-        read(text)
+        parse(text)
     assert raised.value.text == (text if len(text) <= 100 else text[:99] + "…")
 
 
-@each_row(
+@parametrize_rows(
     ("text", "spellings"),
     [
         ("01/02/2027", ["2027-02-01", "2027-01-02"]),
@@ -546,32 +555,32 @@ def test_what_is_no_moment_is_unreadable(text: str) -> None:
         ("d'ici 10h", ["in 10 h", "2026-11-21 10:00"]),
     ],
 )
-def test_what_may_mean_two_things_says_which(text: str, spellings: list[str]) -> None:
+def test_ambiguous_phrase_lists_unambiguous_spellings(text: str, spellings: list[str]) -> None:
     with pytest.raises(AmbiguousDateError) as raised:
-        read(text)
+        parse(text)
     assert raised.value.text == text
-    assert [spelling for spelling, _ in raised.value.readings] == spellings
-    for spelling, candidate in raised.value.readings:
-        assert read(spelling) == candidate
+    assert [spelling for spelling, _ in raised.value.candidates] == spellings
+    for spelling, candidate in raised.value.candidates:
+        assert parse(spelling) == candidate
 
 
-def test_a_bare_h_is_a_length_or_an_hour() -> None:
-    assert shown(read("2h")) == "Sat 2026-11-21 11:00"
-    assert shown(read("48h", language="fr")) == "Mon 2026-11-23 09:00"
+def test_h_suffix_is_a_duration_or_a_time() -> None:
+    assert format_local(parse("2h")) == "Sat 2026-11-21 11:00"
+    assert format_local(parse("48h", language="fr")) == "Mon 2026-11-23 09:00"
     with pytest.raises(AmbiguousDateError) as raised:
-        read("10h", language="fr")
-    assert [spelling for spelling, _ in raised.value.readings] == ["in 10 h", "2026-11-21 10:00"]
+        parse("10h", language="fr")
+    assert [spelling for spelling, _ in raised.value.candidates] == ["in 10 h", "2026-11-21 10:00"]
 
 
-def test_faults_of_the_caller_are_no_faults_of_the_text() -> None:
+def test_invalid_arguments_are_not_parse_errors() -> None:
     with pytest.raises(TypeError):
-        parse_datetime("tomorrow", now=datetime(2026, 11, 21), zone="UTC")  # noqa: DTZ001 - naive on purpose
+        parse_datetime("tomorrow", now=datetime(2026, 11, 21), timezone="UTC")  # noqa: DTZ001 - naive on purpose
     with pytest.raises(KeyError):
-        parse_datetime("tomorrow", now=NOW, zone="Europe/Atlantis")
+        parse_datetime("tomorrow", now=NOW, timezone="Europe/Atlantis")
 
 
-def test_nothing_takes_long() -> None:
-    read("friday 15:00 Paris")
+def test_pathological_input_is_rejected_quickly() -> None:
+    parse("friday 15:00 Paris")
     fragments = [
         "z",
         "paris",
@@ -596,14 +605,14 @@ def test_nothing_takes_long() -> None:
             fragment * 1_000_000,
         ):
             with pytest.raises(ValueError):
-                read(text)
+                parse(text)
     assert time.process_time() - started < 2
 
 
 # Time zones
 
 
-ZONE_NAMES = {
+TIMEZONE_NAMES = {
     "Europe/Paris": "Europe/Paris | europe/paris | EUROPE/PARIS | Paris | PARIS",
     "America/New_York": "America/New York | New York | new_york",
     "America/Port-au-Prince": "america/port-au-prince | Port-au-Prince",
@@ -618,114 +627,118 @@ ZONE_NAMES = {
     "-03:30": "-03:30 | −03:30 | UTC-3:30",
     "+14:00": "+14:00",
 }
-NO_ZONES = """
+INVALID_TIMEZONES = """
     EST | CET | IST | PST8PDT | EST5EDT | Europe | Europe/ | Europe/Atlantis | localtime | Victoria | Easter
     +15:00 | -12:01 | +2 | +02:60 | UTC+ | UTC+99 | 2 | ../etc/passwd | /etc/localtime | Paris Paris
 """
 
 
-@each_row(
+@parametrize_rows(
     ("name", "zone"),
-    [(name, zone) for zone, names in ZONE_NAMES.items() for name in each(names)]
-    + [(name, None) for name in [*each(NO_ZONES), "", "\x00", "x" * 999]],
+    [(name, zone) for zone, names in TIMEZONE_NAMES.items() for name in split_cases(names)]
+    + [(name, None) for name in [*split_cases(INVALID_TIMEZONES), "", "\x00", "x" * 999]],
 )
-def test_zones_by_their_names(name: str, zone: str | None) -> None:
-    assert known_zone(name) == zone
+def test_timezones_are_found_by_name(name: str, zone: str | None) -> None:
+    assert find_timezone(name) == zone
     if zone:
-        assert known_zone(zone) == zone
+        assert find_timezone(zone) == zone
         assert local_to_utc(datetime(2026, 12, 1), zone).tzinfo is UTC  # noqa: DTZ001 - a naive local time
 
 
-def in_language(language: str, read: Callable[[str], T], phrase: str) -> T:
+def call_in_language(language: str, function: Callable[[str], T], phrase: str) -> T:
     def call() -> T:
-        read_in(language)
-        return read(phrase)
+        set_input_languages(language)
+        return function(phrase)
 
     return copy_context().run(call)
 
 
-def test_cities_without_blanks_are_known_though_a_part_is_a_word_of_the_grammar() -> None:
-    cities = {city: zone for zone, city in cities_in("zh").items() if zone.startswith(("Asia/", "Europe/"))}
+def test_chinese_city_names_containing_keywords_are_found() -> None:
+    cities = {
+        city: zone for zone, city in load_city_names("zh").items() if zone.startswith(("Asia/", "Europe/"))
+    }
     assert cities["上海"] == "Asia/Shanghai"
-    assert {city: in_language("zh", known_zone, city) for city in cities} == cities
-    assert in_language("zh", known_zone, "北京") == "Asia/Shanghai"
+    assert {city: call_in_language("zh", find_timezone, city) for city in cities} == cities
+    assert call_in_language("zh", find_timezone, "北京") == "Asia/Shanghai"
 
 
 @pytest.mark.parametrize(
     ("language", "phrase"),
     [("en", "half an hour"), ("zh", "半小时"), ("zh", "30分钟"), ("es", "media hora"), ("ru", "полчаса")],
 )
-def test_how_long_something_lasts(language: str, phrase: str) -> None:
-    assert in_language(language, parse_minutes, phrase) == 30
+def test_duration_is_parsed_in_each_language(language: str, phrase: str) -> None:
+    assert call_in_language(language, parse_minutes, phrase) == 30
 
 
 @pytest.mark.parametrize("phrase", ["friday", "morning", "3pm", "3 months", "1 hour longer", "soon", ""])
-def test_what_is_no_length(phrase: str) -> None:
+def test_other_phrases_are_not_durations(phrase: str) -> None:
     assert parse_minutes(phrase) is None
 
 
 def test_malformed_chinese_numeral_is_rejected() -> None:
-    with reading_in("zh"):
-        assert known_zone("二十四三") is None
+    with use_input_languages("zh"):
+        assert find_timezone("二十四三") is None
         with pytest.raises(DateParseError):
-            read("二十四三号")
+            parse("二十四三号")
 
 
-def test_no_city_is_a_word_of_the_grammar() -> None:
-    assert {word for word in VOCABULARY if known_zone(word)} == {"utc", "paris", "-05:00"}
+def test_no_date_keyword_is_a_city_name() -> None:
+    assert {word for word in VOCABULARY if find_timezone(word)} == {"utc", "paris", "-05:00"}
 
 
-def test_cities_are_known_by_their_names_in_each_language() -> None:
+def test_cities_are_found_in_each_language() -> None:
     named = {
         "Europe/Lisbon": "Lisboa Lisbonne Лиссабон لشبونة 里斯本",
         "Asia/Shanghai": "Pékin Pekín Pequim Пекин بكين 北京",
         "Europe/Zurich": "Genève Ginebra Genebra Женева جنيف 日内瓦",
         "America/New_York": "Нью-Йорк نيويورك 纽约",
     }
-    with reading_in("es", "fr", "pt", "ru", "ar", "zh"):
-        found = {zone: [known_zone(name) for name in names.split()] for zone, names in named.items()}
+    with use_input_languages("es", "fr", "pt", "ru", "ar", "zh"):
+        found = {zone: [find_timezone(name) for name in names.split()] for zone, names in named.items()}
     assert found == {zone: [zone] * len(names.split()) for zone, names in named.items()}
 
 
-def test_every_city_of_ours_is_in_a_zone_that_exists() -> None:
-    assert {zone for zone in CITIES if known_zone(zone) != zone} == set()
+def test_city_aliases_refer_to_existing_timezones() -> None:
+    assert {zone for zone in CITY_ALIASES if find_timezone(zone) != zone} == set()
 
 
 # Properties
 
-unhurried = settings(deadline=None)  # The first time zone lookup loads all names.
-WALLS = st.datetimes(datetime(1970, 1, 3), datetime(9999, 12, 29))  # noqa: DTZ001 - naive local times
-NEAR = st.datetimes(datetime(1975, 1, 1), datetime(2100, 1, 1))  # noqa: DTZ001 - naive local times
-ZONES = st.timezone_keys(allow_prefix=False).map(known_zone).filter(lambda zone: zone is not None).map(str)
-FIGURES = each(
+no_deadline = settings(deadline=None)  # The first time zone lookup loads all names.
+LOCAL_TIMES = st.datetimes(datetime(1970, 1, 3), datetime(9999, 12, 29))  # noqa: DTZ001 - naive local times
+RECENT_LOCAL_TIMES = st.datetimes(datetime(1975, 1, 1), datetime(2100, 1, 1))  # noqa: DTZ001 - naive local times
+TIMEZONES = (
+    st.timezone_keys(allow_prefix=False).map(find_timezone).filter(lambda zone: zone is not None).map(str)
+)
+NON_KEYWORD_TOKENS = split_cases(
     "15:00 | 3 | 9 | 30 | 15h30 | 2026 | 2026-12-01 | 1/2 | 1/2/2027 | + | , | utc | paris | -05:00"
 )
 VOCABULARY = sorted(
-    {word for language in ("en", "fr") for word in get_keywords(language).spellings} | {*FIGURES}
+    {word for language in ("en", "fr") for word in get_keywords(language).spellings} | {*NON_KEYWORD_TOKENS}
 )
 
 
-@unhurried
-@given(WALLS, st.timezones() | st.integers(-12 * 60, 14 * 60).map(lambda m: timezone(timedelta(minutes=m))))
-def test_an_iso_moment_comes_back_exactly(local: datetime, zone: ZoneInfo | timezone) -> None:
+@no_deadline
+@given(
+    LOCAL_TIMES, st.timezones() | st.integers(-12 * 60, 14 * 60).map(lambda m: timezone(timedelta(minutes=m)))
+)
+def test_iso_timestamp_round_trips(local: datetime, zone: ZoneInfo | timezone) -> None:
     aware = local.replace(tzinfo=zone).astimezone(UTC).astimezone(zone)
     for text in (aware.isoformat(), aware.isoformat(" ")):
         # Compare in UTC: Python treats times in a repeated hour as unequal across time zones.
-        assert read(text).at == aware.astimezone(UTC)
+        assert parse(text).instant == aware.astimezone(UTC)
 
 
-@unhurried
-@given(WALLS, ZONES)
-def test_a_wall_time_with_its_zone_comes_back_exactly(local: datetime, zone: str) -> None:
-    assert read(f"{local.isoformat()} {zone}") == DateCandidate(local_to_utc(local, zone), zone)
+@no_deadline
+@given(LOCAL_TIMES, TIMEZONES)
+def test_local_time_with_timezone_round_trips(local: datetime, zone: str) -> None:
+    assert parse(f"{local.isoformat()} {zone}") == DateCandidate(local_to_utc(local, zone), zone)
 
 
-@unhurried
-@given(NEAR, ZONES)
+@no_deadline
+@given(RECENT_LOCAL_TIMES, TIMEZONES)
 @example(datetime(1972, 1, 7, 0, 20), "Africa/Monrovia")  # noqa: DTZ001 - a naive local time, in a gap of 44.5 minutes
-def test_local_is_the_first_minute_that_shows_the_wall_time_or_a_later_one(
-    local: datetime, zone: str
-) -> None:
+def test_local_to_utc_returns_first_minute_at_or_after_local_time(local: datetime, zone: str) -> None:
     def to_local(instant: datetime) -> datetime:
         return instant.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
 
@@ -735,51 +748,53 @@ def test_local_is_the_first_minute_that_shows_the_wall_time_or_a_later_one(
     assert to_local(instant - timedelta(minutes=1)) < local
 
 
-@unhurried
-@given(NEAR, ZONES, st.integers(1, 3000))
-def test_days_keep_the_wall_clock_except_in_a_gap(local: datetime, zone: str, count: int) -> None:
+@no_deadline
+@given(RECENT_LOCAL_TIMES, TIMEZONES, st.integers(1, 3000))
+def test_day_offset_keeps_local_time_except_in_a_gap(local: datetime, zone: str, count: int) -> None:
     now = local_to_utc(local, zone)
     start = now.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
-    candidate = parse_datetime(f"in {count} days", now=now, zone=zone)
-    actual = candidate.at.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
+    candidate = parse_datetime(f"in {count} days", now=now, timezone=zone)
+    actual = candidate.instant.astimezone(ZoneInfo(zone)).replace(tzinfo=None)
     expected = start + timedelta(count)
-    assert actual == expected or (actual > expected and candidate.at == local_to_utc(expected, zone))
+    assert actual == expected or (actual > expected and candidate.instant == local_to_utc(expected, zone))
 
 
-@unhurried
-@given(NEAR, ZONES, st.integers(0, 100_000))
-def test_hours_elapse(local: datetime, zone: str, count: int) -> None:
+@no_deadline
+@given(RECENT_LOCAL_TIMES, TIMEZONES, st.integers(0, 100_000))
+def test_hour_offset_is_elapsed_time(local: datetime, zone: str, count: int) -> None:
     now = local_to_utc(local, zone)
-    assert parse_datetime(f"in {count} hours", now=now, zone=zone).at == now + timedelta(hours=count)
+    assert parse_datetime(f"in {count} hours", now=now, timezone=zone).instant == now + timedelta(hours=count)
 
 
-@unhurried
+@no_deadline
 @given(
     st.text(CHARACTERS, max_size=120)
     | st.text(alphabet="0123456789:/.-+ hdapmtz'", max_size=40)
     | st.lists(st.sampled_from(VOCABULARY), max_size=7).map(" ".join),
-    NEAR,
+    RECENT_LOCAL_TIMES,
     st.sampled_from(["en", "fr", "ar", ""]),
 )
-def test_whatever_is_typed_is_read_or_refused(text: str, local: datetime, language: str) -> None:
+def test_any_input_is_parsed_or_rejected(text: str, local: datetime, language: str) -> None:
     def parse_phrase(phrase: str) -> DateCandidate:
-        return parse_datetime(phrase, now=local.replace(tzinfo=UTC), zone="Europe/Paris", language=language)
+        return parse_datetime(
+            phrase, now=local.replace(tzinfo=UTC), timezone="Europe/Paris", language=language
+        )
 
     candidates: tuple[tuple[str, DateCandidate], ...] = ()
     try:
-        assert parse_phrase(text).at.tzinfo is UTC
+        assert parse_phrase(text).instant.tzinfo is UTC
     except AmbiguousDateError as error:
-        candidates = error.readings
+        candidates = error.candidates
     except DateParseError:
         pass
-    assert len({candidate.at for _, candidate in candidates}) == len(candidates) != 1
+    assert len({candidate.instant for _, candidate in candidates}) == len(candidates) != 1
     assert [parse_phrase(spelling) for spelling, _ in candidates] == [
         candidate for _, candidate in candidates
     ]
 
 
-@unhurried
+@no_deadline
 @given(st.text(CHARACTERS, max_size=120))
-def test_whatever_is_typed_for_a_zone_is_known_or_not(name: str) -> None:
-    zone = known_zone(name)
-    assert zone is None or known_zone(zone) == zone
+def test_timezone_lookup_is_idempotent_for_any_input(name: str) -> None:
+    zone = find_timezone(name)
+    assert zone is None or find_timezone(zone) == zone

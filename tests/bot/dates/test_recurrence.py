@@ -17,18 +17,18 @@ from bot.dates.recurrence import (
     find_next_occurrence,
     parse_recurrence,
 )
-from bot.dates.rrule import LAST, Freq, RRule, checked, clamped_days
+from bot.dates.rrule import LAST_IN_MONTH, Frequency, RRule, clamp_month_day, validate_rule
 from bot.dates.timezones import get_timezone
 from bot.errors import ParseError
 from bot.i18n import LazyText
 from bot.i18n.catalog import list_languages
-from bot.i18n.input_words import reading_in
+from bot.i18n.input_words import use_input_languages
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from tests.support.table_cases import each_row
+from tests.support.table_cases import parametrize_rows
 
 BERLIN, NEW_YORK = "Europe/Berlin", "America/New_York"
-ZONES = (
+TIMEZONES = (
     BERLIN,
     NEW_YORK,
     "Pacific/Apia",
@@ -40,17 +40,17 @@ ZONES = (
 )
 
 
-def said(words: LazyText) -> str:
-    return format_text(words, UserLocale("en", "UTC"), PlainMarkup())
+def format_english(message: LazyText) -> str:
+    return format_text(message, UserLocale("en", "UTC"), PlainMarkup())
 
 
-def each(texts: str) -> list[str]:
+def split_cases(texts: str) -> list[str]:
     return [text.strip() for line in texts.strip().splitlines() for text in line.split("|")]
 
 
 # Parsing
 
-UNDERSTOOD = {
+ACCEPTED = {
     "FREQ=DAILY": "daily | every day | day | each day | tous les jours | chaque jour | FREQ=DAILY;INTERVAL=1",
     "FREQ=DAILY;BYHOUR=9;BYMINUTE=0": "daily at 9 | every day 9:00 | 9:00 daily | at 9am every day | chaque jour à 9h",
     "FREQ=DAILY;BYHOUR=0;BYMINUTE=0": "daily at midnight | every day at 24:00 | tous les jours à minuit",
@@ -120,19 +120,19 @@ UNDERSTOOD = {
 }  # fmt: skip
 
 
-@each_row(
-    ("rule", "phrase"), [(rule, phrase) for rule, texts in UNDERSTOOD.items() for phrase in each(texts)]
+@parametrize_rows(
+    ("rule", "phrase"), [(rule, phrase) for rule, texts in ACCEPTED.items() for phrase in split_cases(texts)]
 )
-def test_what_people_type(rule: str, phrase: str) -> None:
+def test_phrase_is_parsed_into_rule(rule: str, phrase: str) -> None:
     assert parse_recurrence(phrase).rule == rule
 
 
-@each_row("rule", UNDERSTOOD)
-def test_a_rule_is_its_own_spelling(rule: str) -> None:
+@parametrize_rows("rule", ACCEPTED)
+def test_canonical_rule_is_unchanged_by_parsing(rule: str) -> None:
     assert parse_recurrence(rule).rule == rule
 
 
-REFUSED = {
+REJECTED = {
     "can be every 2 weeks on Tuesday at 09:00, or every month on the second Tuesday at 09:00. Which one do you mean?": (
         "every second tuesday | every 2nd tuesday"
     ),
@@ -170,31 +170,32 @@ REFUSED = {
 }  # fmt: skip
 
 
-@each_row(
-    ("message", "phrase"), [(message, phrase) for message, texts in REFUSED.items() for phrase in each(texts)]
+@parametrize_rows(
+    ("message", "phrase"),
+    [(message, phrase) for message, texts in REJECTED.items() for phrase in split_cases(texts)],
 )
-def test_what_is_refused_and_why(message: str, phrase: str) -> None:
+def test_invalid_recurrence_is_rejected_with_reason(message: str, phrase: str) -> None:
     with pytest.raises(ParseError) as raised:
         parse_recurrence(phrase)
-    assert message in said(raised.value.text)
+    assert message in format_english(raised.value.text)
 
 
 @pytest.mark.parametrize(
     "phrase", ["cada día hasta el viernes", "cada lunes hasta el viernes", "cada mes hasta el 15"]
 )
-def test_a_spanish_recurrence_with_an_end_is_refused(phrase: str) -> None:
-    with reading_in("es"), pytest.raises(ParseError) as raised:
+def test_spanish_recurrence_with_an_end_is_rejected(phrase: str) -> None:
+    with use_input_languages("es"), pytest.raises(ParseError) as raised:
         parse_recurrence(phrase)
-    assert "cannot have an end" in said(raised.value.text)
+    assert "cannot have an end" in format_english(raised.value.text)
 
 
-def test_a_text_without_end_is_refused() -> None:
+def test_overlong_or_empty_input_is_rejected() -> None:
     for phrase in ("mon " * 5000, "FREQ=DAILY;" * 5000, ""):
         with pytest.raises(ParseError):
             parse_recurrence(phrase)
 
 
-def test_reading_is_quick() -> None:
+def test_parsing_is_fast() -> None:
     started = process_time()
     for _ in range(100):
         parse_recurrence(
@@ -205,7 +206,7 @@ def test_reading_is_quick() -> None:
 
 # Descriptions
 
-SAID = {
+DESCRIPTIONS = {
     "daily": "every day at 09:00",
     "every 3 days 8:15": "every 3 days at 08:15",
     "weekdays 9:00": "Monday to Friday at 09:00",
@@ -231,17 +232,19 @@ SAID = {
 }
 
 
-@each_row("phrase", SAID)
-def test_it_is_said_back(phrase: str) -> None:
-    assert said(parse_recurrence(phrase).words()) == SAID[phrase]
+@parametrize_rows("phrase", DESCRIPTIONS)
+def test_recurrence_is_described_in_words(phrase: str) -> None:
+    assert format_english(parse_recurrence(phrase).describe()) == DESCRIPTIONS[phrase]
 
 
-@each_row("language", list_languages())
+@parametrize_rows("language", list_languages())
 @pytest.mark.parametrize("unit", ["days", "weeks on monday", "months on the 5th"])
-def test_every_second_time_is_said_in_every_language(language: str, unit: str) -> None:
+def test_description_includes_interval_in_every_language(language: str, unit: str) -> None:
     """Chinese has a single plural form, which once omitted the number."""
     second, third = (
-        format_text(parse_recurrence(f"every {n} {unit}").words(), UserLocale(language, "UTC"), PlainMarkup())
+        format_text(
+            parse_recurrence(f"every {n} {unit}").describe(), UserLocale(language, "UTC"), PlainMarkup()
+        )
         for n in (2, 3)
     )
     assert second != third
@@ -250,34 +253,34 @@ def test_every_second_time_is_said_in_every_language(language: str, unit: str) -
 # Occurrences
 
 
-def wall(text: str, zone: str = BERLIN) -> datetime:
-    return datetime.fromisoformat(text).replace(tzinfo=ZoneInfo(zone)).astimezone(UTC)
+def parse_local(text: str, timezone: str = BERLIN) -> datetime:
+    return datetime.fromisoformat(text).replace(tzinfo=ZoneInfo(timezone)).astimezone(UTC)
 
 
-def times(phrase: str, starts: datetime, count: int, zone: str = BERLIN) -> list[str]:
+def list_occurrences(phrase: str, starts_at: datetime, count: int, timezone: str = BERLIN) -> list[str]:
     """List the first occurrences of a recurrence, formatted in local time."""
     recurrence = parse_recurrence(phrase)
-    occurrence = anchor = find_first_occurrence(recurrence, zone, starts)
+    occurrence = anchor = find_first_occurrence(recurrence, timezone, starts_at)
     assert anchor is not None
     occurrences = []
     for _ in range(count):
         assert occurrence is not None
         assert occurrence.tzinfo is UTC
-        occurrences.append(f"{occurrence.astimezone(get_timezone(zone)):%a %Y-%m-%d %H:%M}")
-        occurrence = find_next_occurrence(recurrence, zone, occurrence, anchor)
+        occurrences.append(f"{occurrence.astimezone(get_timezone(timezone)):%a %Y-%m-%d %H:%M}")
+        occurrence = find_next_occurrence(recurrence, timezone, occurrence, anchor)
     return occurrences
 
 
-WEDNESDAY = wall("2027-01-27 12:00")
+WEDNESDAY = parse_local("2027-01-27 12:00")
 
 
-def test_every_other_week_begins_with_the_coming_one_and_keeps_its_weeks() -> None:
-    assert times("every other tuesday 14:00", WEDNESDAY, 3) == [
+def test_fortnightly_rule_starts_at_next_match_and_keeps_interval() -> None:
+    assert list_occurrences("every other tuesday 14:00", WEDNESDAY, 3) == [
         "Tue 2027-02-02 14:00",
         "Tue 2027-02-16 14:00",
         "Tue 2027-03-02 14:00",
     ]
-    assert times("every 2 weeks on mon and thu 10:00", WEDNESDAY, 4) == [
+    assert list_occurrences("every 2 weeks on mon and thu 10:00", WEDNESDAY, 4) == [
         "Thu 2027-01-28 10:00",
         "Mon 2027-02-08 10:00",
         "Thu 2027-02-11 10:00",
@@ -285,78 +288,90 @@ def test_every_other_week_begins_with_the_coming_one_and_keeps_its_weeks() -> No
     ]
 
 
-def test_the_31st_is_the_last_day_of_a_shorter_month() -> None:
-    assert times("monthly on the 31st", WEDNESDAY, 4) == [
+def test_31st_is_clamped_in_shorter_months() -> None:
+    assert list_occurrences("monthly on the 31st", WEDNESDAY, 4) == [
         "Sun 2027-01-31 09:00",
         "Sun 2027-02-28 09:00",
         "Wed 2027-03-31 09:00",
         "Fri 2027-04-30 09:00",
     ]
-    assert times("FREQ=MONTHLY;BYMONTHDAY=31", WEDNESDAY, 2) == [
+    assert list_occurrences("FREQ=MONTHLY;BYMONTHDAY=31", WEDNESDAY, 2) == [
         "Sun 2027-01-31 09:00",
         "Wed 2027-03-31 09:00",
     ]
 
 
-def test_the_day_is_taken_from_the_first_time_and_comes_back_after_a_short_month() -> None:
-    assert times("every 3 months", wall("2026-11-30 08:00"), 3) == [
+def test_anchor_day_is_restored_after_a_short_month() -> None:
+    assert list_occurrences("every 3 months", parse_local("2026-11-30 08:00"), 3) == [
         "Mon 2026-11-30 09:00",
         "Sun 2027-02-28 09:00",
         "Sun 2027-05-30 09:00",
     ]
-    assert times("weekly 9:00", wall("2027-01-27 10:00"), 1) == ["Wed 2027-02-03 09:00"]
-    assert times("yearly on 29 february", WEDNESDAY, 2) == ["Sun 2027-02-28 09:00", "Tue 2028-02-29 09:00"]
+    assert list_occurrences("weekly 9:00", parse_local("2027-01-27 10:00"), 1) == ["Wed 2027-02-03 09:00"]
+    assert list_occurrences("yearly on 29 february", WEDNESDAY, 2) == [
+        "Sun 2027-02-28 09:00",
+        "Tue 2028-02-29 09:00",
+    ]
 
 
-def test_nth_and_last_weekdays() -> None:
-    assert times("first monday of the month 15:00", WEDNESDAY, 2) == [
+def test_nth_and_last_weekdays_are_calculated() -> None:
+    assert list_occurrences("first monday of the month 15:00", WEDNESDAY, 2) == [
         "Mon 2027-02-01 15:00",
         "Mon 2027-03-01 15:00",
     ]
-    assert times("last weekday of the month", WEDNESDAY, 2) == [
+    assert list_occurrences("last weekday of the month", WEDNESDAY, 2) == [
         "Fri 2027-01-29 09:00",
         "Fri 2027-02-26 09:00",
     ]
-    assert times("fifth friday of the month", WEDNESDAY, 2) == [
+    assert list_occurrences("fifth friday of the month", WEDNESDAY, 2) == [
         "Fri 2027-01-29 09:00",
         "Fri 2027-04-30 09:00",
     ]
-    assert times("first monday of march", WEDNESDAY, 2) == ["Mon 2027-03-01 09:00", "Mon 2028-03-06 09:00"]
+    assert list_occurrences("first monday of march", WEDNESDAY, 2) == [
+        "Mon 2027-03-01 09:00",
+        "Mon 2028-03-06 09:00",
+    ]
 
 
-def test_wall_time_holds_across_both_changes_of_the_clocks() -> None:
+def test_local_time_is_kept_across_daylight_saving_changes() -> None:
     for starts_at in ("2027-03-26 12:00", "2027-10-29 12:00"):
-        assert {formatted[-5:] for formatted in times("daily 9:00", wall(starts_at), 5)} == {"09:00"}
         assert {
-            formatted[-5:] for formatted in times("weekly 9:00", wall(starts_at, NEW_YORK), 30, NEW_YORK)
+            formatted[-5:] for formatted in list_occurrences("daily 9:00", parse_local(starts_at), 5)
+        } == {"09:00"}
+        assert {
+            formatted[-5:]
+            for formatted in list_occurrences("weekly 9:00", parse_local(starts_at, NEW_YORK), 30, NEW_YORK)
         } == {"09:00"}
 
 
-def test_a_zone_that_was_named_keeps_its_own_clocks() -> None:
-    assert [formatted[-5:] for formatted in times("daily 17:00 UTC", wall("2027-03-27 00:00"), 2)] == [
+def test_named_timezone_overrides_default() -> None:
+    assert [
+        formatted[-5:]
+        for formatted in list_occurrences("daily 17:00 UTC", parse_local("2027-03-27 00:00"), 2)
+    ] == [
         "18:00",
         "19:00",
     ]
 
 
-def test_a_time_that_the_clocks_jump_over_comes_once_right_after() -> None:
+def test_skipped_time_occurs_once_after_the_gap() -> None:
     # 28 March 2027: 02:00 becomes 03:00.
-    assert times("daily 2:30", wall("2027-03-27 00:00"), 3) == [
+    assert list_occurrences("daily 2:30", parse_local("2027-03-27 00:00"), 3) == [
         "Sat 2027-03-27 02:30",
         "Sun 2027-03-28 03:00",
         "Mon 2027-03-29 02:30",
     ]
-    assert times("FREQ=DAILY;BYHOUR=2,3", wall("2027-03-28 00:00"), 3) == [
+    assert list_occurrences("FREQ=DAILY;BYHOUR=2,3", parse_local("2027-03-28 00:00"), 3) == [
         "Sun 2027-03-28 03:00",
         "Mon 2027-03-29 02:00",
         "Mon 2027-03-29 03:00",
     ]
 
 
-def test_a_time_that_the_clocks_show_twice_comes_once() -> None:
+def test_repeated_time_occurs_once() -> None:
     # 31 October 2027: 03:00 becomes 02:00.
     recurrence = parse_recurrence("daily 2:30")
-    anchor = find_first_occurrence(recurrence, BERLIN, wall("2027-10-31 00:00"))
+    anchor = find_first_occurrence(recurrence, BERLIN, parse_local("2027-10-31 00:00"))
     assert anchor == datetime(2027, 10, 31, 0, 30, tzinfo=UTC)
     assert find_next_occurrence(recurrence, BERLIN, anchor, anchor) == datetime(
         2027, 11, 1, 1, 30, tzinfo=UTC
@@ -367,12 +382,12 @@ def test_a_time_that_the_clocks_show_twice_comes_once() -> None:
     )
 
 
-def test_hours_are_counted_in_utc() -> None:
+def test_hourly_rule_is_computed_in_utc() -> None:
     for starts_at in ("2027-03-28 00:10", "2027-10-31 00:10"):
         recurrence = parse_recurrence("every 2 hours")
-        occurrence = anchor = find_first_occurrence(recurrence, BERLIN, wall(starts_at))
+        occurrence = anchor = find_first_occurrence(recurrence, BERLIN, parse_local(starts_at))
         assert anchor is not None
-        assert anchor - wall(starts_at) == timedelta(minutes=50)
+        assert anchor - parse_local(starts_at) == timedelta(minutes=50)
         for _ in range(6):
             assert occurrence is not None
             later = find_next_occurrence(recurrence, BERLIN, occurrence, anchor)
@@ -381,23 +396,23 @@ def test_hours_are_counted_in_utc() -> None:
             occurrence = later
 
 
-def test_the_first_time_may_be_now() -> None:
-    assert find_first_occurrence(parse_recurrence("daily 9:00"), BERLIN, wall("2027-01-27 09:00")) == wall(
-        "2027-01-27 09:00"
-    )
-    assert find_first_occurrence(parse_recurrence("hourly"), BERLIN, wall("2027-01-27 08:20")) == wall(
-        "2027-01-27 09:00"
-    )
+def test_first_occurrence_can_be_the_start_time() -> None:
+    assert find_first_occurrence(
+        parse_recurrence("daily 9:00"), BERLIN, parse_local("2027-01-27 09:00")
+    ) == parse_local("2027-01-27 09:00")
+    assert find_first_occurrence(
+        parse_recurrence("hourly"), BERLIN, parse_local("2027-01-27 08:20")
+    ) == parse_local("2027-01-27 09:00")
 
 
-def test_what_repeats_by_hours_begins_later() -> None:
-    assert find_first_occurrence(parse_recurrence("every 2 hours"), BERLIN, wall("2027-01-27 09:00")) == wall(
-        "2027-01-27 11:00"
-    )
+def test_hourly_rule_started_on_the_hour_waits_one_interval() -> None:
+    assert find_first_occurrence(
+        parse_recurrence("every 2 hours"), BERLIN, parse_local("2027-01-27 09:00")
+    ) == parse_local("2027-01-27 11:00")
 
 
-def test_nothing_comes_before_the_first_time_nor_after_the_calendar() -> None:
-    anchor = wall("2027-02-02 14:00")
+def test_no_occurrence_before_anchor_or_beyond_date_range() -> None:
+    anchor = parse_local("2027-02-02 14:00")
     for phrase in ("every tuesday 14:00", "FREQ=HOURLY"):
         assert (
             find_next_occurrence(parse_recurrence(phrase), BERLIN, anchor - timedelta(days=40), anchor)
@@ -408,8 +423,8 @@ def test_nothing_comes_before_the_first_time_nor_after_the_calendar() -> None:
     assert find_first_occurrence(parse_recurrence("first monday of march"), BERLIN, last) is None
 
 
-def test_a_long_series_costs_no_more_than_a_short_one() -> None:
-    recurrence, anchor = parse_recurrence("weekdays 9:00"), wall("2020-01-01 09:00")
+def test_next_occurrence_of_old_series_is_fast() -> None:
+    recurrence, anchor = parse_recurrence("weekdays 9:00"), parse_local("2020-01-01 09:00")
     started = process_time()
     for days in range(500):
         assert (
@@ -429,24 +444,26 @@ _ALL_DAYS = st.sets(st.integers(0, 6), min_size=1).map(lambda days: tuple((0, da
 @st.composite
 def rules(draw: st.DrawFn) -> RRule:
     hours, minute = draw(_TIMES)
-    freq = draw(st.sampled_from(list(Freq)))
+    freq = draw(st.sampled_from(list(Frequency)))
     interval = draw(st.integers(1, 5))
-    if freq is Freq.HOURLY:
-        return checked(RRule(freq=freq, interval=interval, minute=minute))
+    if freq is Frequency.HOURLY:
+        return validate_rule(RRule(freq=freq, interval=interval, minute=minute))
     rule = RRule(freq=freq, interval=interval, hours=hours, minute=minute)
     match freq:
-        case Freq.WEEKLY:
+        case Frequency.WEEKLY:
             days = draw(st.one_of(st.just(()), _ALL_DAYS))
-            return checked(RRule(freq=freq, interval=interval, hours=hours, minute=minute, weekdays=days))
-        case Freq.MONTHLY | Freq.YEARLY if draw(st.booleans()):
-            months = (draw(st.integers(1, 12)),) if freq is Freq.YEARLY else ()
-            nth = draw(st.sampled_from([1, 2, 3, 4, 5, LAST]))
-            numbers, position = clamped_days(draw(st.integers(1, 29)), *months)
+            return validate_rule(
+                RRule(freq=freq, interval=interval, hours=hours, minute=minute, weekdays=days)
+            )
+        case Frequency.MONTHLY | Frequency.YEARLY if draw(st.booleans()):
+            months = (draw(st.integers(1, 12)),) if freq is Frequency.YEARLY else ()
+            nth = draw(st.sampled_from([1, 2, 3, 4, 5, LAST_IN_MONTH]))
+            numbers, position = clamp_month_day(draw(st.integers(1, 29)), *months)
             weekdays: tuple[tuple[int, int], ...] = ()
             if draw(st.booleans()):
                 assume((nth, months) != (5, (2,)))  # Once in 28 years.
                 numbers, position, weekdays = (), 0, ((nth, draw(st.integers(0, 6))),)
-            return checked(
+            return validate_rule(
                 RRule(
                     freq=freq,
                     interval=interval,
@@ -458,103 +475,111 @@ def rules(draw: st.DrawFn) -> RRule:
                     minute=minute,
                 )
             )
-    return checked(rule)
+    return validate_rule(rule)
 
 
-moments = st.integers(0, 31 * 366 * 86_400).map(
+INSTANTS = st.integers(0, 31 * 366 * 86_400).map(
     lambda seconds: datetime(2009, 1, 1, tzinfo=UTC) + timedelta(seconds=seconds)
 )
 
 
 @given(rules())
-def test_a_rule_reads_back_as_itself(rule: RRule) -> None:
-    assert parse_recurrence(rule.spelt()).parts == rule
+def test_serialized_rule_round_trips(rule: RRule) -> None:
+    assert parse_recurrence(rule.serialize()).rrule == rule
 
 
 @given(rules())
-def test_what_it_is_said_back_as_is_understood(rule: RRule) -> None:
+def test_description_round_trips(rule: RRule) -> None:
     """Users can copy a description as input. The part in brackets is only an explanation."""
-    assume(rule.freq is not Freq.HOURLY or not rule.minute)
-    reparsed = parse_recurrence(said(Recurrence(rule.spelt()).words()).partition(" (")[0]).parts
+    assume(rule.freq is not Frequency.HOURLY or not rule.minute)
+    reparsed = parse_recurrence(
+        format_english(Recurrence(rule.serialize()).describe()).partition(" (")[0]
+    ).rrule
     assert (reparsed, reparsed.times) == (
         replace(rule, hours=reparsed.hours, minute=reparsed.minute),
         rule.times,
     )
 
 
-@given(rules(), st.sampled_from(ZONES), moments)
-def test_it_goes_on_strictly_and_by_its_interval(rule: RRule, zone: str, starts: datetime) -> None:
-    recurrence = Recurrence(rule.spelt())
-    anchor = find_first_occurrence(recurrence, zone, starts)
+@given(rules(), st.sampled_from(TIMEZONES), INSTANTS)
+def test_occurrences_increase_strictly_by_interval(rule: RRule, timezone: str, starts_at: datetime) -> None:
+    recurrence = Recurrence(rule.serialize())
+    anchor = find_first_occurrence(recurrence, timezone, starts_at)
     assert anchor is not None
-    assert anchor >= starts
+    assert anchor >= starts_at
     occurrence = anchor
     for _ in range(6):
-        later = find_next_occurrence(recurrence, zone, occurrence, anchor)
+        later = find_next_occurrence(recurrence, timezone, occurrence, anchor)
         assert later is not None
         assert later > occurrence
-        if rule.freq is Freq.HOURLY:
+        if rule.freq is Frequency.HOURLY:
             assert later - occurrence == timedelta(hours=rule.interval)
         else:
-            assert _on_the_wall(rule, zone, later)
-            assert _periods(rule, _day(anchor, zone), _wall_date(rule, zone, later)) % rule.interval == 0
+            assert _matches_weekday(rule, timezone, later)
+            assert (
+                _count_periods(
+                    rule, _to_local_date(anchor, timezone), _get_scheduled_date(rule, timezone, later)
+                )
+                % rule.interval
+                == 0
+            )
         occurrence = later
 
 
-@given(rules(), st.sampled_from(ZONES), moments, st.integers(0, 2000), st.integers(0, 86_399))
-def test_stepping_from_anywhere_leads_to_the_same_series(
-    rule: RRule, zone: str, starts: datetime, days: int, seconds: int
+@given(rules(), st.sampled_from(TIMEZONES), INSTANTS, st.integers(0, 2000), st.integers(0, 86_399))
+def test_series_is_independent_of_search_start(
+    rule: RRule, timezone: str, starts_at: datetime, days: int, seconds: int
 ) -> None:
-    recurrence = Recurrence(rule.spelt())
-    anchor = find_first_occurrence(recurrence, zone, starts)
+    recurrence = Recurrence(rule.serialize())
+    anchor = find_first_occurrence(recurrence, timezone, starts_at)
     assert anchor is not None
     after = anchor + timedelta(days=days, seconds=seconds)
-    occurrence = find_next_occurrence(recurrence, zone, after, anchor)
+    occurrence = find_next_occurrence(recurrence, timezone, after, anchor)
     assert occurrence is not None
     assert occurrence > after
     # Searching from any time in between finds the same occurrence.
     before = occurrence - timedelta(seconds=1)
-    assert find_next_occurrence(recurrence, zone, max(after, before), anchor) == occurrence
-    assert find_next_occurrence(recurrence, zone, after + (occurrence - after) / 2, anchor) == occurrence
+    assert find_next_occurrence(recurrence, timezone, max(after, before), anchor) == occurrence
+    assert find_next_occurrence(recurrence, timezone, after + (occurrence - after) / 2, anchor) == occurrence
 
 
-def _day(at: datetime, zone: str) -> date:
-    return at.astimezone(get_timezone(zone)).date()
+def _to_local_date(occurrence: datetime, timezone: str) -> date:
+    return occurrence.astimezone(get_timezone(timezone)).date()
 
 
-def _wall_date(rule: RRule, zone: str, at: datetime) -> date:
+def _get_scheduled_date(rule: RRule, timezone: str, occurrence: datetime) -> date:
     """Return the date that an occurrence was scheduled for.
 
     This precedes its actual date if a clock change skips midnight or a whole day (Apia, 2011).
     """
     for days_back in (0, 1):
-        day = _day(at, zone) - timedelta(days_back)
+        day = _to_local_date(occurrence, timezone) - timedelta(days_back)
         for hour, minute in rule.times:
-            if local_to_utc(datetime.combine(day, time(hour, minute)), zone) == at:
+            if local_to_utc(datetime.combine(day, time(hour, minute)), timezone) == occurrence:
                 return day
-    raise AssertionError((rule, zone, at))
+    raise AssertionError((rule, timezone, occurrence))
 
 
-def _on_the_wall(rule: RRule, zone: str, at: datetime) -> bool:
-    day = _wall_date(rule, zone, at)
+def _matches_weekday(rule: RRule, timezone: str, occurrence: datetime) -> bool:
+    day = _get_scheduled_date(rule, timezone, occurrence)
     weekdays = {weekday for _, weekday in rule.weekdays}
     return not weekdays or day.weekday() in weekdays
 
 
-def _periods(rule: RRule, anchor: date, day: date) -> int:
+def _count_periods(rule: RRule, anchor: date, day: date) -> int:
     match rule.freq:
-        case Freq.WEEKLY:
+        case Frequency.WEEKLY:
             return ((day - timedelta(day.weekday())) - (anchor - timedelta(anchor.weekday()))).days // 7
-        case Freq.MONTHLY:
+        case Frequency.MONTHLY:
             return (day.year - anchor.year) * 12 + day.month - anchor.month
-        case Freq.YEARLY:
+        case Frequency.YEARLY:
             return day.year - anchor.year
         case _:
             return (day - anchor).days
 
 
-def test_the_day_that_a_rhythm_took_from_its_first_time_can_be_said() -> None:
-    anchor = wall("2027-01-31 15:00")
+def test_anchoring_fills_in_missing_day() -> None:
+    anchor = parse_local("2027-01-31 15:00")
     for phrase, rule in (
         ("weekly", "FREQ=WEEKLY;BYDAY=SU"),
         ("monthly", parse_recurrence("monthly on the 31st").rule),

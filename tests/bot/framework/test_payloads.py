@@ -10,7 +10,7 @@ from hypothesis import assume, example, given
 from hypothesis import strategies as st
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.framework.payloads import MOST, PayloadTooLongError, decode_payload, encode_payload
+from bot.framework.payloads import MAX_PAYLOAD_LENGTH, PayloadTooLongError, decode_payload, encode_payload
 from bot.system import generate_key
 from tests.support.strategies import CHARACTERS
 
@@ -21,37 +21,37 @@ text = st.text("~=%. @aé1", max_size=10) | st.text(CHARACTERS, max_size=4)
 
 @given(path, st.dictionaries(name, text, max_size=4))
 @example("poll vote", {"choice": "yes~and=no%7E."})
-def test_a_token_comes_back_exactly_or_is_refused_when_it_is_made(path: str, values: dict[str, str]) -> None:
+def test_payload_round_trips_or_is_rejected_when_encoded(path: str, values: dict[str, str]) -> None:
     try:
         payload = encode_payload(path, values.items())
     except PayloadTooLongError:
         assume(False)
-    assert len(payload) <= MOST
+    assert len(payload) <= MAX_PAYLOAD_LENGTH
     assert payload.isascii()
     assert payload.isprintable()
     assert decode_payload(payload) == (path, values)
 
 
-def test_a_button_that_is_too_long_is_found_when_it_is_made() -> None:
+def test_overlong_payload_is_rejected_when_encoded() -> None:
     with pytest.raises(PayloadTooLongError):
-        encode_payload("poll vote", [("choice", "x" * MOST)])
+        encode_payload("poll vote", [("choice", "x" * MAX_PAYLOAD_LENGTH)])
 
 
-def test_a_vote_fits() -> None:
+def test_vote_payload_fits_the_limit() -> None:
     payload = encode_payload(
         "poll vote", [("group", "2147483647"), ("poll", generate_key()), ("choice", "abstain")]
     )
-    assert len(payload) <= MOST
+    assert len(payload) <= MAX_PAYLOAD_LENGTH
 
 
 @given(st.text(CHARACTERS, max_size=120))
-def test_garbage_raises_value_error_and_nothing_else(payload: str) -> None:
+def test_arbitrary_payload_raises_only_value_error(payload: str) -> None:
     with contextlib.suppress(ValueError):
         decode_payload(payload)
 
 
 @given(st.text(st.sampled_from("1~=%.abcdefAF09 \x00é"), max_size=20).map(lambda rest: f"1~{rest}"))
-def test_garbage_that_looks_like_ours_raises_value_error_and_nothing_else(payload: str) -> None:
+def test_garbage_with_a_valid_prefix_raises_only_value_error(payload: str) -> None:
     with contextlib.suppress(ValueError):
         decode_payload(payload)
 
@@ -69,10 +69,10 @@ def test_garbage_that_looks_like_ours_raises_value_error_and_nothing_else(payloa
         "1~poll.vote~a-b=x",
         "1~poll.vote~poll=%ff",
         "1~poll.vote~poll=1~poll=2",
-        "1~" + "x" * MOST,
+        "1~" + "x" * MAX_PAYLOAD_LENGTH,
     ],
 )
-def test_what_we_did_not_write_is_not_a_token(payload: str) -> None:
+def test_malformed_payload_is_rejected(payload: str) -> None:
     with pytest.raises(ValueError, match=r"token|decode"):
         decode_payload(payload)
 
@@ -85,41 +85,41 @@ channels = st.builds(ChannelRef, platform, part, part, part)
 
 
 @given(st.builds(AccountRef, platform, part, part))
-def test_an_account_is_its_string(account: AccountRef) -> None:
+def test_account_ref_round_trips(account: AccountRef) -> None:
     assert AccountRef.parse(str(account)) == account
 
 
 @given(channels)
-def test_a_channel_is_its_string(channel: ChannelRef) -> None:
+def test_channel_ref_round_trips(channel: ChannelRef) -> None:
     assert ChannelRef.parse(str(channel)) == channel
 
 
 @given(st.builds(MessageRef, channels, part))
-def test_a_message_is_its_string(message: MessageRef) -> None:
+def test_message_ref_round_trips(message: MessageRef) -> None:
     assert MessageRef.parse(str(message)) == message
 
 
 @given(channels, channels)
-def test_no_two_channels_share_a_string(one: ChannelRef, other: ChannelRef) -> None:
+def test_distinct_channels_have_distinct_strings(one: ChannelRef, other: ChannelRef) -> None:
     assert (str(one) == str(other)) == (one == other)
 
 
 @given(st.text(CHARACTERS, max_size=40))
-def test_what_is_no_address_raises_value_error_and_nothing_else(text: str) -> None:
+def test_arbitrary_address_raises_only_value_error(text: str) -> None:
     for kind in (AccountRef, ChannelRef, MessageRef):
         with contextlib.suppress(ValueError):
             kind.parse(text)
 
 
 @pytest.mark.parametrize("text", ["", "slack", ":T1/U2", "slack:", "slack:T1", "slack:T1/U2/x/y"])
-def test_what_is_no_address_is_refused(text: str) -> None:
+def test_malformed_address_is_rejected(text: str) -> None:
     with pytest.raises(ValueError, match="not an address"):
         AccountRef.parse(text)
 
 
-def test_a_private_conversation_and_a_thread() -> None:
+def test_private_and_thread_addresses_are_recognized() -> None:
     ana = AccountRef("slack", "T1", "U2")
     assert str(ana) == "slack:T1/U2"
     assert ChannelRef.private(ana).is_private
     assert not ChannelRef("slack", "T1", "C3").is_private
-    assert ChannelRef("slack", "T1", "C3", "1.2").home == ChannelRef("slack", "T1", "C3")
+    assert ChannelRef("slack", "T1", "C3", "1.2").without_thread == ChannelRef("slack", "T1", "C3")

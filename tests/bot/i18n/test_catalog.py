@@ -23,28 +23,28 @@ from bot.i18n import (
 )
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.locales.update import updated
-from tests.support.table_cases import each_row
+from commands.locales.update import update_catalog
+from tests.support.table_cases import parametrize_rows
 
-AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
+INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 ENGLISH = UserLocale("en", "UTC")
 FRENCH = UserLocale("fr", "Europe/Paris")
 ARABIC = UserLocale("ar", "Africa/Cairo")
 
 
-def said(words: LazyText, reader: UserLocale = ENGLISH) -> str:
-    return format_text(words, reader, PlainMarkup())
+def format_plain(message: LazyText, locale: UserLocale = ENGLISH) -> str:
+    return format_text(message, locale, PlainMarkup())
 
 
 @pytest.fixture
 def catalogues(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A temporary directory that replaces the project's catalogues."""
-    monkeypatch.setattr(catalog, "FOLDER", tmp_path)
+    monkeypatch.setattr(catalog, "LOCALES_DIR", tmp_path)
     return tmp_path
 
 
-def catalogue(folder: Path, language: str, plural_forms: str, body: str) -> None:
-    file = folder / language / catalog.FILE
+def write_catalog(folder: Path, language: str, plural_forms: str, body: str) -> None:
+    file = folder / language / catalog.PO_FILE
     file.parent.mkdir(parents=True)
     header = (
         f"Language: {language}\\n",
@@ -65,19 +65,19 @@ ARABIC_FORMS = (
 )
 
 
-def test_in_a_language_from_the_right_it_is_the_other_way_round(catalogues: Path) -> None:
-    catalogue(
+def test_left_to_right_text_is_isolated_in_arabic(catalogues: Path) -> None:
+    write_catalog(
         catalogues,
         "ar",
         "nplurals=1; plural=0",
         'msgid "{who}: {raw}. Try {code}."\nmsgstr "{raw} :{who}. {code} جرّب."\n',
     )
     text = Text("{who}: {raw}. Try {code}.", who="سلمى", raw="123 نعم", code=Code("/poll show P-1"))
-    assert said(text, ARABIC) == "123 نعم :سلمى. \u2068/poll show P-1\u2069 جرّب."
+    assert format_plain(text, ARABIC) == "123 نعم :سلمى. \u2068/poll show P-1\u2069 جرّب."
     named = Text("{who}: {raw}. Try {code}.", who=AccountRef("console", "", "ana"), raw="yes", code=Code("1"))
-    assert said(named, ARABIC) == "\u2068yes\u2069 :\u2068@ana\u2069. 1 جرّب."
-    assert said(Text("{both}", both=join_and(1, 2)), ARABIC) == "1 و2"
-    assert said(Text("{left}", left=timedelta(days=2)), ARABIC) == "خلال يومين"
+    assert format_plain(named, ARABIC) == "\u2068yes\u2069 :\u2068@ana\u2069. 1 جرّب."
+    assert format_plain(Text("{both}", both=join_and(1, 2)), ARABIC) == "1 و2"
+    assert format_plain(Text("{left}", left=timedelta(days=2)), ARABIC) == "خلال يومين"
 
 
 @pytest.mark.parametrize(
@@ -104,51 +104,57 @@ def test_in_a_language_from_the_right_it_is_the_other_way_round(catalogues: Path
         ("ja", "nplurals=1; plural=0", ["{n} 票"], {0: "0 票", 1: "1 票", 7: "7 票"}),
     ],
 )
-def test_plural_forms(
+def test_plural_form_follows_language_rule(
     catalogues: Path, language: str, forms: str, body: list[str], expected: dict[int, str]
 ) -> None:
     entries = "".join(f'msgstr[{index}] "{form}"\n' for index, form in enumerate(body))
-    catalogue(catalogues, language, forms, f'msgid "{{n}} ballot"\nmsgid_plural "{{n}} ballots"\n{entries}')
-    formatted = {n: said(Plural("{n} ballot", "{n} ballots", n=n), UserLocale(language)) for n in expected}
+    write_catalog(
+        catalogues, language, forms, f'msgid "{{n}} ballot"\nmsgid_plural "{{n}} ballots"\n{entries}'
+    )
+    formatted = {
+        n: format_plain(Plural("{n} ballot", "{n} ballots", n=n), UserLocale(language)) for n in expected
+    }
     assert formatted == expected
 
 
-def test_english_plurals() -> None:
+def test_english_uses_singular_only_for_one() -> None:
     numbers = (0, 1, 2, -1, 1000)
-    formatted = [said(Plural("{n} ballot of {who}", "{n} ballots of {who}", n=n, who="Ana")) for n in numbers]
+    formatted = [
+        format_plain(Plural("{n} ballot of {who}", "{n} ballots of {who}", n=n, who="Ana")) for n in numbers
+    ]
     assert formatted == [
         f"{n} of Ana" for n in ("0 ballots", "1 ballot", "2 ballots", "-1 ballots", "1,000 ballots")
     ]
 
 
-def test_what_is_not_translated_is_english(catalogues: Path) -> None:
-    catalogue(
+def test_missing_translation_falls_back_to_english(catalogues: Path) -> None:
+    write_catalog(
         catalogues,
         "fr",
         FRENCH_FORMS,
         'msgid "Yes"\nmsgstr "Oui"\n\n#, fuzzy\nmsgid "No"\nmsgstr "Nom"\n\nmsgid "Maybe"\nmsgstr ""\n',
     )
-    assert [said(Text(word), FRENCH) for word in ("Yes", "No", "Maybe", "Never")] == [
+    assert [format_plain(Text(word), FRENCH) for word in ("Yes", "No", "Maybe", "Never")] == [
         "Oui",
         "No",
         "Maybe",
         "Never",
     ]
-    assert said(Plural("{n} seat", "{n} seats", n=0), FRENCH) == "0 seats"
+    assert format_plain(Plural("{n} seat", "{n} seats", n=0), FRENCH) == "0 seats"
 
 
 @pytest.mark.parametrize("wrong", ["{qui} est d’accord", "D’accord", "{who} est d’accord {when}"])
 @pytest.mark.logs_errors("bad_translation")
-def test_a_translation_with_other_placeholders_is_not_used(
+def test_translation_with_wrong_placeholders_is_ignored(
     catalogues: Path, caplog: pytest.LogCaptureFixture, wrong: str
 ) -> None:
-    catalogue(catalogues, "fr", FRENCH_FORMS, f'msgid "{{who}} agrees"\nmsgstr "{wrong}"\n')
+    write_catalog(catalogues, "fr", FRENCH_FORMS, f'msgid "{{who}} agrees"\nmsgstr "{wrong}"\n')
     with caplog.at_level(logging.ERROR):
-        assert said(Text("{who} agrees", who="Ana"), FRENCH) == "Ana agrees"
+        assert format_plain(Text("{who} agrees", who="Ana"), FRENCH) == "Ana agrees"
     assert "wrong placeholders in fr" in caplog.text
 
 
-@each_row(
+@parametrize_rows(
     ("raw", "language"),
     [
         ("fr", "fr"),
@@ -175,43 +181,45 @@ def test_a_translation_with_other_placeholders_is_not_used(
         ("f" * 100_000, None),
     ],
 )
-def test_languages_as_people_type_them(raw: str, language: str | None) -> None:
+def test_language_is_found_by_code_or_name(raw: str, language: str | None) -> None:
     assert catalog.find_language(raw) == language
 
 
-def test_the_languages_that_we_speak() -> None:
+def test_supported_languages_start_with_english() -> None:
     assert catalog.list_languages()[0] == "en"
     assert {"es", "fr"} < {*catalog.list_languages()}
 
 
-def test_a_variety_is_written_in_its_language() -> None:
-    assert said(Text("{at}", at=AT), UserLocale("fr-CA", "UTC")).startswith("mardi")
-    assert said(Text("{at}", at=AT), UserLocale("tlh", "UTC")).startswith("Tuesday")
+def test_regional_variant_uses_base_language() -> None:
+    assert format_plain(Text("{at}", at=INSTANT), UserLocale("fr-CA", "UTC")).startswith("mardi")
+    assert format_plain(Text("{at}", at=INSTANT), UserLocale("tlh", "UTC")).startswith("Tuesday")
 
 
 @pytest.mark.parametrize(
     ("language", "direction"),
     [("en", "ltr"), ("fr", "ltr"), ("ar", "rtl"), ("he-IL", "rtl"), ("fa_AF", "rtl")],
 )
-def test_directions(language: str, direction: str) -> None:
+def test_text_direction_follows_language(language: str, direction: str) -> None:
     assert catalog.get_text_direction(language) == direction
 
 
-def test_one_english_word_with_two_meanings_has_two_translations(catalogues: Path) -> None:
-    catalogue(
+def test_context_selects_translation(catalogues: Path) -> None:
+    write_catalog(
         catalogues,
         "fr",
         FRENCH_FORMS,
         'msgctxt "page"\nmsgid "Next"\nmsgstr "Suite"\n\nmsgctxt "week"\nmsgid "Next"\nmsgstr "À suivre"\n',
     )
-    both = said(Text("{a}, {b}", a=Text("Next", context="page"), b=Text("Next", context="week")), FRENCH)
+    both = format_plain(
+        Text("{a}, {b}", a=Text("Next", context="page"), b=Text("Next", context="week")), FRENCH
+    )
     assert both == "Suite, À suivre"
 
 
-def test_capitals_and_colons_need_no_translation_of_their_own(catalogues: Path) -> None:
+def test_capitalized_and_colon_variants_are_derived(catalogues: Path) -> None:
     body = 'msgid "done"\nmsgstr "terminé"\n\nmsgid "{label}:"\nmsgstr "{label}\xa0:"\n'
-    catalogue(catalogues, "fr", FRENCH_FORMS, body)
-    assert [said(Text(text), FRENCH) for text in ("done", "Done", "Done:", "done:")] == [
+    write_catalog(catalogues, "fr", FRENCH_FORMS, body)
+    assert [format_plain(Text(text), FRENCH) for text in ("done", "Done", "Done:", "done:")] == [
         "terminé",
         "Terminé",
         "Terminé\xa0:",
@@ -228,34 +236,41 @@ def test_capitals_and_colons_need_no_translation_of_their_own(catalogues: Path) 
         ("fr", "mar. 8 déc., 12:00", "1er février", "Mexico"),
     ],
 )
-def test_each_language_has_its_own_dates_and_places(
+def test_dates_and_cities_are_localized(
     catalogues: Path, language: str, short: str, month: str, city: str
 ) -> None:
-    catalogue(catalogues, language, "nplurals=1; plural=0", "")
+    write_catalog(catalogues, language, "nplurals=1; plural=0", "")
     instant = datetime(2026, 12, 8, 12, tzinfo=UTC)
-    assert said(Text("{at}", at=ShortDateTime(instant)), UserLocale(language, "UTC", instant)) == short
-    assert catalog.day_and_month(date(2026, 2, 1), language) == month
-    assert said(Text("{city}", city=TimezoneCity("America/Mexico_City")), UserLocale(language)) == city
+    assert (
+        format_plain(Text("{at}", at=ShortDateTime(instant)), UserLocale(language, "UTC", instant)) == short
+    )
+    assert catalog.format_month_day(date(2026, 2, 1), language) == month
+    assert (
+        format_plain(Text("{city}", city=TimezoneCity("America/Mexico_City")), UserLocale(language)) == city
+    )
 
 
-def test_chinese_has_no_blank_between_sentences(catalogues: Path) -> None:
-    catalogue(catalogues, "zh", "nplurals=1; plural=0", 'msgid "Saved."\nmsgstr "已保存。"\n')
-    assert said(Text("{a} {b}", a=Text("Saved."), b=Text("Saved.")), UserLocale("zh")) == "已保存。已保存。"
+def test_chinese_has_no_space_between_sentences(catalogues: Path) -> None:
+    write_catalog(catalogues, "zh", "nplurals=1; plural=0", 'msgid "Saved."\nmsgstr "已保存。"\n')
+    assert (
+        format_plain(Text("{a} {b}", a=Text("Saved."), b=Text("Saved.")), UserLocale("zh"))
+        == "已保存。已保存。"
+    )
 
 
-def test_usual_stakeholder_groups_follow_the_reader() -> None:
+def test_standard_stakeholder_names_are_translated() -> None:
     text = Text("{of}, {other}", of=StakeholderName("Société civile"), other=StakeholderName("Les îles"))
-    assert said(text) == "Civil society, Les îles"
-    assert said(text, FRENCH) == "Société civile, Les îles"
+    assert format_plain(text) == "Civil society, Les îles"
+    assert format_plain(text, FRENCH) == "Société civile, Les îles"
 
 
-def test_arabic_plurals_are_in_the_order_of_the_tools(catalogues: Path) -> None:
+def test_arabic_plural_order_matches_translation_tools(catalogues: Path) -> None:
     template = Catalog(fuzzy=False)
     template.add(("{n} thing", "{n} things"))
     new = Catalog(locale="ar", fuzzy=False)
     new.add(("{n} thing", "{n} things"), tuple("abcdef"))
-    file = catalogues / "ar" / catalog.FILE
+    file = catalogues / "ar" / catalog.PO_FILE
     file.parent.mkdir(parents=True)
-    file.write_bytes(updated(new, template))
+    file.write_bytes(update_catalog(new, template))
     numbers = (0, 1, 2, 3, 11, 100)
     assert "".join(catalog.translate_plural("{n} thing", "", n, "ar") for n in numbers) == "abcdef"

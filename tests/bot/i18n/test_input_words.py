@@ -9,16 +9,16 @@ from babel import Locale, localedata, parse_locale
 from babel.messages.pofile import read_po
 
 from bot.dates.keywords import get_keywords
-from bot.dates.timezone_lookup import chosen_zone
-from bot.dates.timezones import USUAL_WEEKEND, WEEKENDS, get_weekend_days
+from bot.dates.timezone_lookup import find_timezone_setting
+from bot.dates.timezones import DEFAULT_WEEKEND, WEEKENDS_BY_TIMEZONE, get_weekend_days
 from bot.i18n import catalog, input_words
-from bot.parse.command_finder import map_names
+from bot.parse.command_finder import map_command_names
 from tests.support.input_words import list_known_words
-from tests.support.parsing import PARSER, parse
+from tests.support.parsing import PARSER, parse_line
 
 KNOWN_WORDS = list_known_words()
 TO_OR_UNTIL = ({"action assign", "action due"}, {"poll handover", "poll extend"})
-OTHERS = input_words.known()[1:]
+OTHER_LANGUAGES = input_words.list_typing_languages()[1:]
 
 
 @pytest.mark.parametrize(
@@ -33,47 +33,51 @@ OTHERS = input_words.known()[1:]
         ("明天", ("zh",)),
     ],
 )
-def test_the_words_of_a_line_tell_its_language(text: str, expected: tuple[str, ...]) -> None:
-    assert input_words.told_by(text) == expected
+def test_language_is_detected_from_words(text: str, expected: tuple[str, ...]) -> None:
+    assert input_words.detect_languages(text) == expected
 
 
-def test_no_english_text_is_taken_for_another_language() -> None:
-    with (catalog.FOLDER / "fr" / catalog.FILE).open("rb") as file:
+def test_no_english_message_is_detected_as_another_language() -> None:
+    with (catalog.LOCALES_DIR / "fr" / catalog.PO_FILE).open("rb") as file:
         english = [
             text
             for message in read_po(file)
             for text in ([message.id] if isinstance(message.id, str) else message.id)
         ]
     misdetected = {
-        text: detected for text in english if (detected := input_words.told_by(re.sub(r"\{.*?\}", "", text)))
+        text: detected
+        for text in english
+        if (detected := input_words.detect_languages(re.sub(r"\{.*?\}", "", text)))
     }
     assert not misdetected
 
 
-def test_a_table_is_read_when_somebody_types_in_its_language() -> None:
-    input_words.vocabulary.cache_clear()
-    input_words.read_in("en")
+def test_vocabulary_is_loaded_on_first_use() -> None:
+    input_words.load_vocabulary.cache_clear()
+    input_words.set_input_languages("en")
     assert "friday" in get_keywords("en").spellings
     assert "and" in input_words.keyword_set("and")
     assert "et" not in input_words.keyword_set("and")
-    assert input_words.vocabulary.cache_info().currsize == 0
-    input_words.read_in("fr")
+    assert input_words.load_vocabulary.cache_info().currsize == 0
+    input_words.set_input_languages("fr")
     assert "et" in input_words.keyword_set("and")
-    assert input_words.vocabulary.cache_info().currsize == 1
+    assert input_words.load_vocabulary.cache_info().currsize == 1
 
 
-@pytest.mark.parametrize("language", OTHERS)
-def test_every_translated_word_is_one_that_the_program_looks_for(language: str) -> None:
-    assert input_words.vocabulary(language).typed.keys() - KNOWN_WORDS == set()
+@pytest.mark.parametrize("language", OTHER_LANGUAGES)
+def test_every_translated_keyword_is_used(language: str) -> None:
+    assert input_words.load_vocabulary(language).localized.keys() - KNOWN_WORDS == set()
 
 
-@pytest.mark.parametrize("language", OTHERS)
-def test_no_translated_name_means_two_commands(language: str) -> None:
-    paths = {name: path for path, signature in PARSER.signatures.items() for name in map_names(signature)}
+@pytest.mark.parametrize("language", OTHER_LANGUAGES)
+def test_translated_command_names_are_unambiguous(language: str) -> None:
+    paths = {
+        name: path for path, signature in PARSER.signatures.items() for name in map_command_names(signature)
+    }
     prefixes = {"", *(name.rpartition(" ")[0] for name in paths)}
     ambiguous = {
         f"{prefix} {word}": commands
-        for word, english in input_words.vocabulary(language).english.items()
+        for word, english in input_words.load_vocabulary(language).english.items()
         for prefix in prefixes
         if len(commands := {paths.get(f"{prefix} {keyword}".strip()) for keyword in english} - {None}) > 1
     }
@@ -95,15 +99,17 @@ def test_no_translated_name_means_two_commands(language: str) -> None:
         ("zh", "提醒我 明天 要 TEXT", "任务 @ben TEXT 截止 周五"),
     ],
 )
-def test_every_language_has_both_sentences(language: str, reminder: str, action: str) -> None:
+def test_reminder_and_action_item_sentences_parse_in_every_language(
+    language: str, reminder: str, action: str
+) -> None:
     for line in (reminder, action):
-        prepared = parse(line.replace("TEXT", "abc xyz"), language)
+        prepared = parse_line(line.replace("TEXT", "abc xyz"), language)
         assert (prepared.arguments["text"], prepared.errors, prepared.needs_form) == ("abc xyz", (), False), (
             line
         )
 
 
-def test_weekends_are_those_of_the_country() -> None:
+def test_weekends_match_locale_data() -> None:
     """Countries where only Sunday is a day off use the default, because offices also close on Saturday."""
     names = Locale("en").territories
     checked = set()
@@ -112,8 +118,8 @@ def test_weekends_are_those_of_the_country() -> None:
     for locale in map(Locale.parse, {parse_locale(name)[1]: name for name in english_last}.values()):
         weekend = {*range(locale.weekend_start, locale.weekend_end + 1)}
         if locale.territory and 4 in weekend:
-            timezone = chosen_zone(names[locale.territory]) or ""
+            timezone = find_timezone_setting(names[locale.territory]) or ""
             assert get_weekend_days(timezone) == weekend, locale.territory
             checked.add(timezone)
-    assert checked == {*WEEKENDS}
-    assert get_weekend_days("Europe/Paris") == USUAL_WEEKEND
+    assert checked == {*WEEKENDS_BY_TIMEZONE}
+    assert get_weekend_days("Europe/Paris") == DEFAULT_WEEKEND

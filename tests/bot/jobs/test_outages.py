@@ -10,49 +10,51 @@ from bot.errors import DeliveryOutcome
 from bot.jobs.outbox_dispatcher import MAX_ATTEMPTS
 from bot.ports import Outage
 from storage.engine import outages
-from tests.support.flaky_gateway import Arrived, away
+from tests.support.flaky_gateway import ResponseLostError, make_outage_error
 from tests.support.harness import START
-from tests.support.outbox_harness import Post
+from tests.support.outbox_harness import OutboxHarness
 
-DAYS = 2 * 24 * 3600
-
-
-async def present(post: Post) -> list[Outage]:
-    return await post.room.store.read(outages.present)
+TWO_DAYS_SECONDS = 2 * 24 * 3600
 
 
-async def test_it_is_asked_after_longer_and_longer_pauses(post: Post) -> None:
-    post.gateway.down = away()
-    await post.says("ready")
+async def list_outages(post: OutboxHarness) -> list[Outage]:
+    return await post.app.store.read(outages.list_outages)
+
+
+async def test_platform_is_probed_with_exponential_backoff(post: OutboxHarness) -> None:
+    post.gateway.outage = make_outage_error()
+    await post.enqueue_message("ready")
     delays = []
     for _ in range(10):
-        await post.after(0)
-        (outage,) = await present(post)
-        delays.append((outage.until - outage.tried_at).total_seconds())
-        post.clock.move_to(outage.until)
+        await post.advance(0)
+        (outage,) = await list_outages(post)
+        delays.append((outage.retry_at - outage.last_attempt_at).total_seconds())
+        post.clock.advance_to(outage.retry_at)
     assert delays == [2, 4, 8, 16, 32, 64, 128, 256, 300, 300]
-    assert len(post.gateway.tries) == 1, "it is asked, and nothing is sent in vain"
-    assert (await present(post))[0].since == START
+    assert len(post.gateway.attempts) == 1, "it is asked, and nothing is sent in vain"
+    assert (await list_outages(post))[0].started_at == START
 
 
 @pytest.mark.parametrize("outcome", DeliveryOutcome)
-async def test_after_days_everything_is_said_once(post: Post, outcome: DeliveryOutcome) -> None:
-    await post.card()
-    await post.after(0)
-    post.gateway.down = away(outcome)
-    await post.card()
-    await post.after(600)
+async def test_every_message_is_delivered_once_after_a_long_outage(
+    post: OutboxHarness, outcome: DeliveryOutcome
+) -> None:
+    await post.update_card()
+    await post.advance(0)
+    post.gateway.outage = make_outage_error(outcome)
+    await post.update_card()
+    await post.advance(600)
     for subject in ("one", "two", "three"):
-        await post.card()
-        await post.says(subject)
-        await post.after(600)
-    await post.says("alone", channel="kitchen")
-    await post.restarts()
-    await post.after(DAYS)
-    post.gateway.down = None
-    await post.after(600)
-    assert await post.parked() == []
-    assert await present(post) == []
+        await post.update_card()
+        await post.enqueue_message(subject)
+        await post.advance(600)
+    await post.enqueue_message("alone", channel="kitchen")
+    await post.restart()
+    await post.advance(TWO_DAYS_SECONDS)
+    post.gateway.outage = None
+    await post.advance(600)
+    assert await post.list_dead_letters() == []
+    assert await list_outages(post) == []
     assert post.gateway.edits == ["Cups on the shelf: 5"]
     card, *messages = post.gateway.posted
     assert card == "Cups on the shelf: 1"
@@ -62,37 +64,37 @@ async def test_after_days_everything_is_said_once(post: Post, outcome: DeliveryO
     ]
 
 
-async def test_a_list_that_may_have_arrived_is_looked_for_and_shows_what_came_since(post: Post) -> None:
-    post.gateway.down = away()
-    await post.says("one")
-    await post.says("two")
-    await post.after(60)
-    post.gateway.down = None
-    post.gateway.fails(Arrived())
-    await post.after(60)
+async def test_backlog_summary_with_unknown_outcome_is_not_duplicated(post: OutboxHarness) -> None:
+    post.gateway.outage = make_outage_error()
+    await post.enqueue_message("one")
+    await post.enqueue_message("two")
+    await post.advance(60)
+    post.gateway.outage = None
+    post.gateway.queue_failures(ResponseLostError())
+    await post.advance(60)
     assert len(post.gateway.posted) == 1
-    assert await post.parked() == []
+    assert await post.list_dead_letters() == []
 
 
-async def test_a_message_that_alone_fails_holds_up_nobody(post: Post) -> None:
-    post.gateway.fails(*[away()] * 50)
-    await post.says("odd")
-    await post.after(1)
-    await post.says("ready", channel="kitchen")
-    await post.after(10)
+async def test_single_failing_message_does_not_cause_a_lasting_outage(post: OutboxHarness) -> None:
+    post.gateway.queue_failures(*[make_outage_error()] * 50)
+    await post.enqueue_message("odd")
+    await post.advance(1)
+    await post.enqueue_message("ready", channel="kitchen")
+    await post.advance(10)
     assert post.gateway.posted == ["Tea! ready"]
-    assert await present(post) == []
-    await post.after(3600)
-    assert await post.parked() == [("odd", "no route")]
-    assert post.gateway.tries.count("main") <= MAX_ATTEMPTS + 2
+    assert await list_outages(post) == []
+    await post.advance(3600)
+    assert await post.list_dead_letters() == [("odd", "no route")]
+    assert post.gateway.attempts.count("main") <= MAX_ATTEMPTS + 2
 
 
-async def test_what_is_new_waits_too(post: Post) -> None:
-    post.gateway.down = away()
-    await post.says("one")
-    await post.after(1000)
-    (outage,) = await present(post)
-    await post.says("two")
-    await post.after(0)
-    assert await post.room.scheduler.find_next_due() == outage.until
-    assert outage.until - post.clock.now() <= timedelta(minutes=5)
+async def test_new_message_waits_for_the_end_of_the_outage(post: OutboxHarness) -> None:
+    post.gateway.outage = make_outage_error()
+    await post.enqueue_message("one")
+    await post.advance(1000)
+    (outage,) = await list_outages(post)
+    await post.enqueue_message("two")
+    await post.advance(0)
+    assert await post.app.scheduler.find_next_due() == outage.retry_at
+    assert outage.retry_at - post.clock.now() <= timedelta(minutes=5)

@@ -9,18 +9,26 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.errors import CommandError
-from bot.models.random_draw import MOST, bits_needed, draw, draw_order, key_of, read_pool, read_source
-from tests.support.poll_cases import examples
-from tests.support.tally_cases import said
+from bot.models.random_draw import (
+    MAX_POOL_SIZE,
+    count_entropy_bits,
+    draw_order,
+    draw_picks,
+    make_draw_key,
+    normalize_source,
+    parse_pool,
+)
+from tests.support.poll_cases import load_examples
+from tests.support.tally_cases import format_error
 
 
-def test_published_draws() -> None:
-    cases: list[dict[str, Any]] = examples("draws")
+def test_draw_reproduces_published_results() -> None:
+    cases: list[dict[str, Any]] = load_examples("draws")
     assert len(cases) == 2
     for case in cases:
-        key = key_of(" ".join(source) for source in case["sources"])
+        key = make_draw_key(" ".join(source) for source in case["sources"])
         assert key == case["key"]
-        picks = draw(key, case["pool"], len(case["rows"]))
+        picks = draw_picks(key, case["pool"], len(case["rows"]))
         assert [(pick.index, pick.md5, pick.divisor, pick.selected) for pick in picks] == [
             (row["index"], row["md5"], row["div"], row["selected"]) for row in case["rows"]
         ]
@@ -44,40 +52,40 @@ def test_published_draws() -> None:
         ("7 7", "7.7./"),
     ],
 )
-def test_sources_are_written_one_way(text: str, canonical: str) -> None:
-    assert read_source(text) == canonical
+def test_source_is_canonicalized(text: str, canonical: str) -> None:
+    assert normalize_source(text) == canonical
 
 
 @pytest.mark.parametrize(
     "text", ["", " ", "twelve", "1 x", "-3", "1e3", "3/2", "٣", "1,2,x", "1" * 50, "nan", "1 " * 2000]
 )
-def test_what_is_no_source(text: str) -> None:
+def test_invalid_source_is_rejected(text: str) -> None:
     with pytest.raises(CommandError):
-        read_source(text)
+        normalize_source(text)
 
 
 @pytest.mark.parametrize("text", ["90,193,202", "1,000"])
-def test_a_number_that_may_be_a_list_is_asked_about(text: str) -> None:
+def test_ambiguous_comma_in_a_source_is_rejected(text: str) -> None:
     with pytest.raises(CommandError) as raised:
-        read_source(text)
+        normalize_source(text)
     assert "one number or several" in str(raised.value)
 
 
-def test_the_bits_of_the_rfc() -> None:
+def test_required_entropy_matches_the_rfc() -> None:
     """Compare with the table in section 3.3, for ten selections."""
     table = {20: 18, 25: 22, 30: 25, 35: 28, 40: 30, 50: 34, 60: 37, 75: 40, 100: 44, 120: 47}
-    assert {pool: bits_needed(pool, 10) for pool in table} == table
-    assert bits_needed(5, 5) == 0
+    assert {pool: count_entropy_bits(pool, 10) for pool in table} == table
+    assert count_entropy_bits(5, 5) == 0
 
 
 @given(st.integers(1, 60), st.integers(0, 60), st.lists(st.integers(0, 999), min_size=1, max_size=4))
 def test_nobody_is_drawn_twice(pool: int, picks: int, numbers: list[int]) -> None:
-    key = key_of(map(str, numbers))
+    key = make_draw_key(map(str, numbers))
     if picks > pool:
         with pytest.raises(ValueError, match="of"):
-            draw(key, pool, picks)
+            draw_picks(key, pool, picks)
         return
-    drawn = [pick.selected for pick in draw(key, pool, picks)]
+    drawn = [pick.selected for pick in draw_picks(key, pool, picks)]
     assert len(set(drawn)) == picks
     assert set(drawn) <= set(range(1, pool + 1))
 
@@ -86,25 +94,25 @@ def test_nobody_is_drawn_twice(pool: int, picks: int, numbers: list[int]) -> Non
 def test_the_first_picks_do_not_depend_on_how_many_follow(pool: int, picks: int) -> None:
     order = draw_order(("4 8 15", "16"), pool)
     assert sorted(order) == list(range(1, pool + 1))
-    few = draw(key_of(("15 8 4", "016")), pool, min(picks, pool))
+    few = draw_picks(make_draw_key(("15 8 4", "016")), pool, min(picks, pool))
     assert tuple(pick.selected for pick in few) == order[: len(few)]
 
 
-def test_the_order_of_sources_is_published_too() -> None:
+def test_order_of_sources_affects_the_draw() -> None:
     assert draw_order(("1", "2"), 30) != draw_order(("2", "1"), 30)
 
 
-def test_pools() -> None:
-    assert read_pool("Ana\r\n\n  Ben  Okri \nÇelik") == ("Ana", "Ben Okri", "Çelik")
+def test_pool_is_parsed_and_validated() -> None:
+    assert parse_pool("Ana\r\n\n  Ben  Okri \nÇelik") == ("Ana", "Ben Okri", "Çelik")
     with pytest.raises(CommandError, match="names"):
-        read_pool("\n \n")
+        parse_pool("\n \n")
     with pytest.raises(ValueError, match="of"):
-        draw("1./", MOST + 1, 1)
+        draw_picks("1./", MAX_POOL_SIZE + 1, 1)
 
 
-def test_a_name_that_stands_twice_has_no_second_chance() -> None:
+def test_duplicate_name_in_a_pool_is_rejected() -> None:
     with pytest.raises(CommandError) as raised:
-        read_pool("Ana\nBen\nAna\n")
-    assert said(raised.value) == (
+        parse_pool("Ana\nBen\nAna\n")
+    assert format_error(raised.value) == (
         "In line 3: Ana is already in line 1. Write the two differently, or remove one."
     )

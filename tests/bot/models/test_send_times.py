@@ -9,10 +9,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.models import delivery_log as rules
-from bot.models.delivery_log import Reason
+from bot.models.delivery_log import DeliveryReason
 from bot.models.notifications import NotificationFrequency, NotificationSchedule
 
-RHYTHMS = st.builds(
+SCHEDULES = st.builds(
     NotificationSchedule,
     zone=st.sampled_from(
         ("UTC", "Europe/Paris", "America/Santiago", "Asia/Kathmandu", "Australia/Lord_Howe")
@@ -27,12 +27,12 @@ TIMES = st.integers(0, 365 * 48).map(
 SPANS = st.timedeltas(timedelta(seconds=1), timedelta(days=20))
 
 
-def december(day: int, hour: int, minute: int = 0) -> datetime:
+def make_december_time(day: int, hour: int, minute: int = 0) -> datetime:
     """Return a time in December 2026, whose 7th is a Monday."""
     return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
 
 
-@given(RHYTHMS, TIMES, SPANS)
+@given(SCHEDULES, TIMES, SPANS)
 def test_a_reminder_is_between_now_and_the_deadline(
     schedule: NotificationSchedule, now: datetime, time_left: timedelta
 ) -> None:
@@ -44,7 +44,7 @@ def test_a_reminder_is_between_now_and_the_deadline(
     assert rules.counts_as_reminder(schedule, send_at, now + time_left)
 
 
-@given(RHYTHMS, TIMES, SPANS)
+@given(SCHEDULES, TIMES, SPANS)
 def test_planning_again_does_not_move_a_reminder(
     schedule: NotificationSchedule, now: datetime, time_left: timedelta
 ) -> None:
@@ -53,22 +53,22 @@ def test_planning_again_does_not_move_a_reminder(
         assert rules.get_reminder_time(schedule, send_at - datetime.resolution, now + time_left)[0] == send_at
 
 
-@given(RHYTHMS, TIMES, SPANS, SPANS)
+@given(SCHEDULES, TIMES, SPANS, SPANS)
 def test_an_announcement_is_within_the_window_and_before_the_deadline(
     schedule: NotificationSchedule, now: datetime, time_left: timedelta, since_last: timedelta
 ) -> None:
     regular = rules.get_regular_time(schedule, now, rest_after=now - since_last)
-    assert now < regular[0] < now + rules.NEW_WINDOW
-    assert now <= rules.meet_deadline(schedule, now, now + time_left, regular)[0] < now + time_left
+    assert now < regular[0] < now + rules.NEW_ITEM_WINDOW
+    assert now <= rules.advance_for_deadline(schedule, now, now + time_left, regular)[0] < now + time_left
 
 
-@given(RHYTHMS, TIMES, SPANS)
-def test_without_a_deadline_nothing_comes_at_night_or_after_more_than_a_week(
+@given(SCHEDULES, TIMES, SPANS)
+def test_without_a_deadline_messages_are_sent_by_day_and_within_a_week(
     schedule: NotificationSchedule, now: datetime, since_last: timedelta
 ) -> None:
     for rule in (rules.get_urgent_time, rules.get_result_time, rules.get_overdue_repeat_time):
         send_at, _ = rule(schedule, now, now - since_last)
-        assert now <= send_at < now + rules.NEW_WINDOW
+        assert now <= send_at < now + rules.NEW_ITEM_WINDOW
         assert rules.is_daytime(schedule, send_at)
 
 
@@ -77,45 +77,61 @@ def test_without_a_deadline_nothing_comes_at_night_or_after_more_than_a_week(
     [
         (
             NotificationFrequency.WEEKLY,
-            december(1, 10),
-            december(11, 12),
-            december(7, 9),
-            Reason.BEFORE_DEADLINE,
+            make_december_time(1, 10),
+            make_december_time(11, 12),
+            make_december_time(7, 9),
+            DeliveryReason.BEFORE_DEADLINE,
         ),
         (
             NotificationFrequency.WEEKLY,
-            december(8, 10),
-            december(11, 12),
-            december(10, 9),
-            Reason.BEFORE_DEADLINE,
+            make_december_time(8, 10),
+            make_december_time(11, 12),
+            make_december_time(10, 9),
+            DeliveryReason.BEFORE_DEADLINE,
         ),
         (
             NotificationFrequency.DAILY,
-            december(1, 10),
-            december(7, 12),
-            december(4, 9),
-            Reason.BEFORE_DEADLINE,
+            make_december_time(1, 10),
+            make_december_time(7, 12),
+            make_december_time(4, 9),
+            DeliveryReason.BEFORE_DEADLINE,
         ),
         (
             NotificationFrequency.DAILY,
-            december(1, 10),
-            december(10, 0),
-            december(8, 9),
-            Reason.BEFORE_DEADLINE,
+            make_december_time(1, 10),
+            make_december_time(10, 0),
+            make_december_time(8, 9),
+            DeliveryReason.BEFORE_DEADLINE,
         ),
-        (NotificationFrequency.DAILY, december(4, 10), december(7, 12), december(7, 9), Reason.DEADLINE_NEAR),
-        (NotificationFrequency.DAILY, december(4, 10), december(7, 10), december(6, 9), Reason.DEADLINE_NEAR),
         (
             NotificationFrequency.DAILY,
-            december(6, 23),
-            december(7, 10),
-            december(6, 23),
-            Reason.DEADLINE_NEAR,
+            make_december_time(4, 10),
+            make_december_time(7, 12),
+            make_december_time(7, 9),
+            DeliveryReason.DEADLINE_NEAR,
+        ),
+        (
+            NotificationFrequency.DAILY,
+            make_december_time(4, 10),
+            make_december_time(7, 10),
+            make_december_time(6, 9),
+            DeliveryReason.DEADLINE_NEAR,
+        ),
+        (
+            NotificationFrequency.DAILY,
+            make_december_time(6, 23),
+            make_december_time(7, 10),
+            make_december_time(6, 23),
+            DeliveryReason.DEADLINE_NEAR,
         ),
     ],
 )
 def test_a_reminder_takes_the_first_time_that_applies(
-    frequency: NotificationFrequency, now: datetime, deadline: datetime, expected: datetime, reason: Reason
+    frequency: NotificationFrequency,
+    now: datetime,
+    deadline: datetime,
+    expected: datetime,
+    reason: DeliveryReason,
 ) -> None:
     assert rules.get_reminder_time(NotificationSchedule("UTC", frequency), now, deadline) == (
         expected,

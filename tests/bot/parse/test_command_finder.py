@@ -23,14 +23,14 @@ from bot.system import SystemClock, generate_key
 from commands import FEATURES
 from storage.session import UnitOfWork
 from tests.support import sample_feature
-from tests.support.table_cases import each_row
+from tests.support.table_cases import parametrize_rows
 from tests.tools import score_lines as table
 
 ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), generate_key)  # type: ignore[arg-type]
 """Parsing does not need a store."""
 
 
-@each_row(
+@parametrize_rows(
     ("text", "path", "rest"),
     [
         ("poll close P-1", "poll close", "P-1"),
@@ -82,19 +82,19 @@ ENGINE: Engine[UnitOfWork] = Engine(Registry(FEATURES), None, SystemClock(), gen
         ("wg", "me", ""),
     ],
 )
-def test_the_command_that_a_line_names(text: str, path: str, rest: str) -> None:
+def test_line_resolves_to_its_command(text: str, path: str, rest: str) -> None:
     match = ENGINE.parser.find_command(text)
     assert (match.signature.path, join_raw(match.tokens)) == (path, rest)
 
 
-def _reading(line: str) -> str:
+def _describe_parse(line: str) -> str:
     """Return the parsed command and its arguments, or the error message."""
     try:
         parsed = ENGINE.parser.parse(
             Request(
                 "1",
                 AccountRef("console", "local", "ana"),
-                sample_feature.channel(),
+                sample_feature.make_channel(),
                 RequestSource.LINE,
                 line=line,
             )
@@ -106,29 +106,29 @@ def _reading(line: str) -> str:
     )
 
 
-def test_a_part_is_named_wherever_a_poll_or_a_decision_is() -> None:
+def test_item_id_is_accepted_wherever_a_poll_or_decision_id_is() -> None:
     """In every known line, `P-1.35.2` is parsed in the same way as `P-1`."""
-    examples = [spec.command.example for spec in ENGINE.specs.values() if spec.command.example]
+    examples = [spec.command.example for spec in ENGINE.signatures.values() if spec.command.example]
     lines = [
         example if isinstance(example, str) else format_text(example, UserLocale(), PlainMarkup())
         for example in examples
     ]
-    lines += [row.text for row in table.read().lines]
+    lines += [row.text for row in table.read_corpus().lines]
     named = re.compile(r"\b([PpDd]-?[0-9]+)\b(?!\.)")
-    read = {line: _reading(line) for line in lines if named.search(line)}
+    read = {line: _describe_parse(line) for line in lines if named.search(line)}
     for line, expected in read.items():
-        assert _reading(named.sub(r"\1.35.2", line)) == named.sub(r"\1.35.2", expected), line
+        assert _describe_parse(named.sub(r"\1.35.2", line)) == named.sub(r"\1.35.2", expected), line
     paths = {
         spec.path
-        for spec in ENGINE.specs.values()
+        for spec in ENGINE.signatures.values()
         for param in spec.positional
-        if param.required and isinstance(param.kind, EntityParam) and param.kind.kind in ("poll", "decision")
+        if param.required and isinstance(param.type, EntityParam) and param.type.kind in ("poll", "decision")
     }
     seen = {path for path in paths for reading in read.values() if reading.startswith(f"{path} {{")}
-    assert seen == {path for path in paths if ENGINE.specs[path].command.permission.of_people}
+    assert seen == {path for path in paths if ENGINE.signatures[path].command.permission.is_for_users}
 
 
-def test_what_stands_in_quotes_is_no_verb() -> None:
+def test_quoted_word_is_not_a_verb() -> None:
     match = ENGINE.parser.find_command('poll "list" group:Tea')
     assert (match.signature.path, match.tokens[0].value) == ("poll open", "list")
 
@@ -147,10 +147,10 @@ def test_what_stands_in_quotes_is_no_verb() -> None:
         ("memebr list", "/member list"),
     ],
 )
-def test_a_slip_is_no_text(text: str, nearest: str) -> None:
+def test_mistyped_command_gets_a_suggestion(text: str, nearest: str) -> None:
     with pytest.raises(CommandError) as raised:
         ENGINE.parser.find_command(text)
-    assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
+    assert raised.value.code is ErrorCode.UNKNOWN_COMMAND
     assert nearest in format_text(raised.value.text, UserLocale(), PlainMarkup())
 
 
@@ -167,33 +167,33 @@ def test_a_slip_is_no_text(text: str, nearest: str) -> None:
     ],
 )
 def test_an_unknown_verb_lists_the_verbs_of_its_noun(line: str, verbs: str) -> None:
-    assert verbs in _reading(line)
+    assert verbs in _describe_parse(line)
 
 
 def test_an_unknown_noun_lists_the_closest_name_and_the_main_commands() -> None:
-    suggestion, commands = _reading("memebr list").splitlines()
+    suggestion, commands = _describe_parse("memebr list").splitlines()
     assert suggestion == "I do not know /memebr. Do you mean /member list?"
     assert commands.startswith("The main commands are /action, /away, /call, /help,")
-    assert _reading("xyzzy").splitlines() == ["I do not know /xyzzy.", commands]
+    assert _describe_parse("xyzzy").splitlines() == ["I do not know /xyzzy.", commands]
 
 
-def swapped(word: str) -> Iterator[str]:
+def iter_transpositions(word: str) -> Iterator[str]:
     """Yield each typo that swaps two adjacent letters, such as `shwo`."""
     for index in range(len(word) - 1):
         if word[index] != word[index + 1]:
             yield word[:index] + word[index + 1] + word[index] + word[index + 2 :]
 
 
-@each_row("path", [path for path in ENGINE.specs if path.count(" ") == 1])
+@parametrize_rows("path", [path for path in ENGINE.signatures if path.count(" ") == 1])
 def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
-    command = ENGINE.specs[path].command
+    command = ENGINE.signatures[path].command
     example = command.example if isinstance(command.example, str) else command.example.source
     noun, verb = path.split()
-    if not example.startswith(f"/{path} ") or not command.permission.of_people:
+    if not example.startswith(f"/{path} ") or not command.permission.is_for_users:
         return
-    for typo in swapped(verb):
+    for typo in iter_transpositions(verb):
         line = example.replace(f"/{path}", f"/{noun} {typo}")
-        outcome = _reading(line)
+        outcome = _describe_parse(line)
         if suggested := outcome.partition("Do you mean ")[2].rpartition("?")[0]:
             assert ENGINE.parser.find_command(suggested).signature.path.startswith(noun), outcome
         else:  # The typo is too different, or it is the first word of an unquoted text or a search.
@@ -205,15 +205,15 @@ def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
             ), line
 
 
-def test_nobody_types_what_only_the_clock_does() -> None:
-    for path, spec in ENGINE.specs.items():
-        if not spec.command.permission.of_people:
+def test_system_commands_cannot_be_typed() -> None:
+    for path, spec in ENGINE.signatures.items():
+        if not spec.command.permission.is_for_users:
             with suppress(CommandError):
                 assert ENGINE.parser.find_command(path).signature is not spec
 
 
-def test_the_twelve_short_names() -> None:
-    assert sorted(map_slash_names(ENGINE.specs.values())) == [
+def test_there_are_twelve_slash_commands() -> None:
+    assert sorted(map_slash_names(ENGINE.signatures.values())) == [
         "action",
         "away",
         "call",
@@ -229,8 +229,10 @@ def test_the_twelve_short_names() -> None:
     ], "all others have no `short`: people type /wg before them"
 
 
-def test_no_name_means_two_commands() -> None:
-    user_commands = [spec.command for spec in ENGINE.specs.values() if spec.command.permission.of_people]
+def test_command_names_are_unique() -> None:
+    user_commands = [
+        spec.command for spec in ENGINE.signatures.values() if spec.command.permission.is_for_users
+    ]
     names = [
         name
         for command in user_commands
@@ -239,13 +241,15 @@ def test_no_name_means_two_commands() -> None:
     assert len(set(names)) == len(names)
 
 
-def test_a_letter_of_short_ids_belongs_to_one_feature() -> None:
+def test_two_features_cannot_share_a_short_id_prefix() -> None:
     cups = Feature[UnitOfWork](
-        name="cup", description=Text("cups"), entities=(Lookup("cup", _nothing, _nothing, letter="p"),)
+        name="cup",
+        description=Text("cups"),
+        entities=(Lookup("cup", _find_nothing, _find_nothing, id_prefix="p"),),
     )
     with pytest.raises(ValueError, match="two features claim 'p'"):
         Registry((*FEATURES, cups))
 
 
-def _nothing(*_: object) -> Sequence[Suggestion]:
+def _find_nothing(*_: object) -> Sequence[Suggestion]:
     return ()

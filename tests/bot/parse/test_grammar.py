@@ -17,17 +17,19 @@ from bot.framework.params import EntityParam, LongTextParam, Syntax, TextParam
 from bot.framework.signature import CommandSignature, Param
 from bot.i18n import Code, Text
 from bot.i18n.catalog import list_languages
-from bot.i18n.input_words import list_sentence_words, reading_in, spellings, vocabulary
+from bot.i18n.input_words import list_sentence_words, list_spellings, load_vocabulary, use_input_languages
 from bot.models.arguments import SEPARATORS, format_line
 from bot.models.interactions import UserLocale
 from bot.parse.lists import parse_list
 from bot.parse.parser import PreparedCommand
-from bot.parse.tokenizer import tokenize
-from bot.rendering.formatter import PlainMarkup, format_text, sanitize, translate_parameters
+from bot.parse.tokenizer import tokenize_line
+from bot.rendering.formatter import PlainMarkup, format_text, sanitize_text, translate_parameters
 from storage.session import UnitOfWork
-from tests.support.parsing import PARSER, REGISTRY, parse
+from tests.support.parsing import PARSER, REGISTRY, parse_line
 
-SIGNATURES = [signature for signature in PARSER.signatures.values() if signature.command.permission.of_people]
+SIGNATURES = [
+    signature for signature in PARSER.signatures.values() if signature.command.permission.is_for_users
+]
 CHARACTERS = st.characters(categories=("L", "N", "P", "S", "Zs"))
 TEXTS = st.text(CHARACTERS, min_size=1, max_size=12)
 TRICKY_TEXTS = ('"', 'say "no"', "&#34;", "C:\\", "“a” «b»", "due:friday", "'tis", "Р-1", "a;", "，")
@@ -75,7 +77,7 @@ def find_parsed(
     signature: CommandSignature, arguments: str, language: str
 ) -> PreparedCommand[UnitOfWork] | None:
     try:
-        prepared = parse(f"{signature.path} {arguments}", language)
+        prepared = parse_line(f"{signature.path} {arguments}", language)
     except CommandError:
         return None
     return prepared if prepared.signature is signature else None
@@ -88,7 +90,9 @@ def test_a_printed_command_is_parsed_back(language: str, data: st.DataObject) ->
     texts = data.draw(st.permutations((*TRICKY_TEXTS, *data.draw(st.lists(TEXTS, min_size=5, max_size=5)))))
     for signature in SIGNATURES:
         arguments = {name: texts[index % len(texts)] for index, name in enumerate(signature.by_name)}
-        prepared = parse(translate_parameters(format_line(signature.path, arguments), language), language)
+        prepared = parse_line(
+            translate_parameters(format_line(signature.path, arguments), language), language
+        )
         assert (prepared.signature, prepared.arguments, prepared.is_exact) == (signature, arguments, True)
 
 
@@ -97,7 +101,7 @@ def test_a_printed_command_is_parsed_back(language: str, data: st.DataObject) ->
 def test_a_value_that_resembles_a_parameter_is_not_translated(language: str, first: str) -> None:
     arguments = {"question": first, "text": "&#34; due:friday", "link": "due:friday"}
     line = translate_parameters(format_line("poll open", arguments), language)
-    assert parse(line, language).arguments == arguments
+    assert parse_line(line, language).arguments == arguments
 
 
 def test_parameters_are_translated_before_markup_escapes_the_quotes() -> None:
@@ -118,13 +122,13 @@ def test_no_word_is_lost(language: str, data: st.DataObject) -> None:
     assert prepared.errors or not prepared.unbound
     commands = (prepared, *prepared.batch)
     kept = " ".join((prepared.unbound, *(value for each in commands for value in each.arguments.values())))
-    with reading_in(language):
+    with use_input_languages(language):
         keywords = {
-            *spellings("and"),
+            *list_spellings("and"),
             *(list_sentence_words("to") if signature.command.list_entry_points(Sentence) else ()),
         }
         keywords |= {*list_sentence_words("by")} if signature.command.list_entry_points(Sentence) else set()
-        for token in tokenize(line):
+        for token in tokenize_line(line):
             is_name = (param := signature.find_param(token.raw)) and param.name in prepared.arguments
             word = token.value.strip(SEPARATORS).removeprefix("d'")
             assert word in kept or is_name or token.raw in keywords or is_range(prepared), (line, token.raw)
@@ -144,7 +148,7 @@ def test_no_text_is_saved_whose_ends_were_not_marked(language: str, data: st.Dat
     prepared = find_parsed(signature, line, language)
     if prepared is None or prepared.errors or prepared.needs_form:
         return
-    with reading_in(language):
+    with use_input_languages(language):
         for param in list_saved_texts(signature):
             if value := prepared.arguments.get(param.name):
                 assert is_marked(value, line) or is_sentence(prepared, param, line), line
@@ -155,11 +159,11 @@ def list_saved_texts(signature: CommandSignature) -> Sequence[Param]:
 
 
 def is_marked(value: str, line: str) -> bool:
-    tokens = tokenize(line)
+    tokens = tokenize_line(line)
     marked = {token.value for token in tokens if token.is_quoted or token.name}
     items = parse_list(value)
     is_list = len(items) > 1 and all(item in marked or " " not in item for item in items)
-    is_person = value.startswith("@") or value in spellings("me")
+    is_person = value.startswith("@") or value in list_spellings("me")
     return value in marked or value.rstrip(SEPARATORS) in marked or is_list or is_person
 
 
@@ -176,7 +180,7 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
         f"{signature.path} {param.name}"
         for signature in SIGNATURES
         for param in signature.params
-        if isinstance(param.kind, TextParam | LongTextParam) and param.kind.bare
+        if isinstance(param.type, TextParam | LongTextParam) and param.type.bare
     }
     assert bare == {
         "group create name",
@@ -197,22 +201,22 @@ def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None
 def test_every_entity_without_a_short_id_is_declared_bare() -> None:
     for signature in SIGNATURES:
         for param in signature.positional:
-            if isinstance(param.kind, EntityParam) and param.syntax is Syntax.ID:
-                assert REGISTRY.entities[param.kind.kind].letter, f"{signature.path} {param.name}"
+            if isinstance(param.type, EntityParam) and param.syntax is Syntax.ID:
+                assert REGISTRY.entities[param.type.kind].id_prefix, f"{signature.path} {param.name}"
 
 
 @in_each_language
 def test_every_example_is_exact(language: str) -> None:
     for signature in SIGNATURES:
         example = Text("{line}", line=Code(signature.command.example))
-        line = sanitize(format_text(example, UserLocale(language), PlainMarkup()))
-        prepared = parse(line, language)
+        line = sanitize_text(format_text(example, UserLocale(language), PlainMarkup()))
+        prepared = parse_line(line, language)
         assert (prepared.signature, prepared.errors, prepared.needs_form) == (signature, (), False), line
 
 
 def test_every_language_has_a_vocabulary_for_these_tests() -> None:
     assert {*LOCAL_WORDS} == {
-        language for language in list_languages() if language == "en" or vocabulary(language).table
+        language for language in list_languages() if language == "en" or load_vocabulary(language).table
     }
 
 
@@ -259,7 +263,7 @@ def test_every_language_has_a_vocabulary_for_these_tests() -> None:
     ],
 )
 def test_exact_lines(line: str, printed: str) -> None:
-    prepared = parse(line)
+    prepared = parse_line(line)
     assert format_line(prepared.signature.path, prepared.arguments) == printed
     assert (prepared.errors, prepared.is_exact) == ((), True)
 
@@ -296,7 +300,7 @@ def test_exact_lines(line: str, printed: str) -> None:
     ],
 )
 def test_inexact_lines(line: str, arguments: dict[str, str]) -> None:
-    prepared = parse(line)
+    prepared = parse_line(line)
     assert (prepared.arguments, prepared.errors, prepared.is_exact) == (arguments, (), False)
 
 
@@ -321,7 +325,7 @@ def test_inexact_lines(line: str, arguments: dict[str, str]) -> None:
     ],
 )
 def test_a_sentence_is_inexact_if_a_word_may_belong_to_its_neighbor(language: str, line: str) -> None:
-    prepared = parse(line, language)
+    prepared = parse_line(line, language)
     assert (prepared.missing, prepared.errors, prepared.is_exact) == ((), (), False)
 
 
@@ -336,5 +340,5 @@ def test_a_sentence_is_inexact_if_a_word_may_belong_to_its_neighbor(language: st
     ],
 )
 def test_usage_errors(line: str, unbound: str) -> None:
-    prepared = parse(line)
+    prepared = parse_line(line)
     assert (prepared.unbound, len(prepared.errors)) == (unbound, 1)

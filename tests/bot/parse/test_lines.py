@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.sqlite_pool import KeptFile
-from tests.tools.score_lines import Verdict, play, read
+from tests.support.sqlite_pool import SqlitePool
+from tests.tools.score_lines import Verdict, read_corpus, score_lines
 
-TABLE = read()
+TABLE = read_corpus()
 
 
-@pytest.mark.parametrize("state", TABLE.by_state())
-async def test_typed_lines_do_what_was_meant(state: str, kept_file: KeptFile) -> None:
+@pytest.mark.parametrize("state", TABLE.group_by_state())
+async def test_typed_lines_have_their_intended_effect(state: str, kept_file: SqlitePool) -> None:
     """Run `python -m tests.tools.score_lines` to see the result of each line."""
-    lines = TABLE.by_state()[state]
-    results = await play(TABLE, state, lines, kept_file)
+    lines = TABLE.group_by_state()[state]
+    results = await score_lines(TABLE, state, lines, kept_file)
     wrong = [result for result in results if result.verdict is not Verdict.RIGHT]
     assert not wrong, "\n".join(map(str, wrong))

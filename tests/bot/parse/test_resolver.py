@@ -14,16 +14,16 @@ from bot.blocks import Paragraph
 from bot.engine.dispatcher import Engine
 from bot.errors import CommandError, ErrorCode
 from bot.framework.payloads import KEY_MARK
-from bot.models.arguments import quote
+from bot.models.arguments import quote_argument
 from bot.models.interactions import Reply, Request, RequestSource, UserLocale
 from bot.parse.parser import PreparedCommand
-from bot.parse.values import check_letters
+from bot.parse.values import require_valid_input
 from bot.rendering.plain_text import render_plain_reply
 from bot.system import SystemClock, generate_key
 from storage.session import UnitOfWork
 from tests.support import sample_feature
 from tests.support.strategies import CHARACTERS
-from tests.support.table_cases import each_row
+from tests.support.table_cases import parametrize_rows
 
 PARAMS = ("title", "notes", "sort", "sides", "with", "until", "spoons", "group", "milk")
 """Parameters of `/tea brew`, which has one of each type."""
@@ -31,43 +31,47 @@ ENGINE: Engine[UnitOfWork] = Engine(sample_feature.REGISTRY, None, SystemClock()
 """Parsing does not need a store."""
 
 
-def request(line: str) -> Request:
+def make_request(line: str) -> Request:
     return Request(
-        "1", AccountRef("console", "local", "ana"), sample_feature.channel(), RequestSource.LINE, line=line
+        "1",
+        AccountRef("console", "local", "ana"),
+        sample_feature.make_channel(),
+        RequestSource.LINE,
+        line=line,
     )
 
 
-def prepared(line: str) -> PreparedCommand[UnitOfWork]:
-    return ENGINE.parser.parse(request(line))
+def parse_line(line: str) -> PreparedCommand[UnitOfWork]:
+    return ENGINE.parser.parse(make_request(line))
 
 
-def read(asked: Request) -> PreparedCommand[UnitOfWork] | CommandError:
+def parse_or_error(incoming: Request) -> PreparedCommand[UnitOfWork] | CommandError:
     """Return the prepared command or the `CommandError`. Any other exception is a bug."""
     try:
-        return ENGINE.parser.parse(asked)
+        return ENGINE.parser.parse(incoming)
     except CommandError as error:
         return error
 
 
-def check_words(answer: PreparedCommand[UnitOfWork] | CommandError) -> None:
+def assert_errors_render(result: PreparedCommand[UnitOfWork] | CommandError) -> None:
     """Assert that every error message in the result can be rendered."""
     for text in (
-        (answer.text,) if isinstance(answer, CommandError) else [error.text for error in answer.errors]
+        (result.text,) if isinstance(result, CommandError) else [error.text for error in result.errors]
     ):
-        assert written(text)
+        assert render_text(text)
 
 
-def written(text: Any) -> str:
+def render_text(text: Any) -> str:
     return render_plain_reply(Reply((Paragraph(text),)), UserLocale())
 
 
-def faults(line: str) -> dict[str, str]:
+def map_errors(line: str) -> dict[str, str]:
     """Return the rendered errors of a line, by parameter name."""
-    return {error.field: written(error.text) for error in prepared(line).errors}
+    return {error.field: render_text(error.text) for error in parse_line(line).errors}
 
 
-def test_required_parameters_stand_by_position_and_the_last_takes_what_remains() -> None:
-    parsed = prepared("/tea brew 2 Strong tea for all")
+def test_required_parameters_are_positional_and_the_last_takes_the_rest() -> None:
+    parsed = parse_line("/tea brew 2 Strong tea for all")
     assert parsed.arguments == {"strength": "2", "title": "Strong tea for all"}
     assert parsed.values == {"strength": 2, "title_": "Strong tea for all"}
 
@@ -87,19 +91,19 @@ def test_required_parameters_stand_by_position_and_the_last_takes_what_remains()
         "/tea brew 2 Strong tea sort:green notes:",
     ],
 )
-def test_all_ways_to_say_the_same(line: str) -> None:
-    parsed = prepared(line)
+def test_equivalent_lines_parse_alike(line: str) -> None:
+    parsed = parse_line(line)
     assert parsed.signature.path == "tea brew"
-    assert parsed.values == {"strength": 2, "title_": "Strong tea", "sort": sample_feature.Sort.GREEN}
+    assert parsed.values == {"strength": 2, "title_": "Strong tea", "sort": sample_feature.TeaVariety.GREEN}
     assert (parsed.missing, parsed.errors) == ((), ())
 
 
 @pytest.mark.parametrize(
     ("raw", "name", "value"),
     [
-        ("sort:earl-grey", "sort", sample_feature.Sort.EARL_GREY),
-        ('sort:"Earl Grey"', "sort", sample_feature.Sort.EARL_GREY),
-        ("sort:EARL_GREY", "sort", sample_feature.Sort.EARL_GREY),
+        ("sort:earl-grey", "sort", sample_feature.TeaVariety.EARL_GREY),
+        ('sort:"Earl Grey"', "sort", sample_feature.TeaVariety.EARL_GREY),
+        ("sort:EARL_GREY", "sort", sample_feature.TeaVariety.EARL_GREY),
         ("milk:yes", "milk", True),
         ("milk:Non", "milk", False),
         ("sides:a,b", "sides", ("a", "b")),
@@ -115,39 +119,39 @@ def test_all_ways_to_say_the_same(line: str) -> None:
         ("group:Tea", "group", "Tea"),
     ],
 )
-def test_named_values(raw: str, name: str, value: object) -> None:
-    parsed = prepared(f"/tea brew 2 Strong {raw}")
+def test_named_arguments_are_converted(raw: str, name: str, value: object) -> None:
+    parsed = parse_line(f"/tea brew 2 Strong {raw}")
     assert parsed.errors == ()
     assert parsed.values == {"strength": 2, "title_": "Strong", name: value}
 
 
-def test_a_list_in_quotes_ends_with_its_quotes() -> None:
-    parsed = prepared('/tea brew 2 sides:"Milk," Strong')
+def test_quoted_list_ends_at_its_closing_quote() -> None:
+    parsed = parse_line('/tea brew 2 sides:"Milk," Strong')
     assert parsed.values["sides"] == ("Milk",)
     assert parsed.values["title_"] == "Strong"
 
 
-def test_a_command_without_required_parameters_takes_its_first_by_position() -> None:
-    assert prepared("/tea cup the blue one").values == {"note": "the blue one"}
+def test_first_optional_parameter_is_positional_if_none_is_required() -> None:
+    assert parse_line("/tea cup the blue one").values == {"note": "the blue one"}
 
 
-def test_a_pasted_list_keeps_its_lines() -> None:
-    assert prepared("/tea cup one\ntwo\n three").arguments == {"note": "one\ntwo\n three"}
+def test_pasted_list_keeps_its_line_breaks() -> None:
+    assert parse_line("/tea cup one\ntwo\n three").arguments == {"note": "one\ntwo\n three"}
 
 
-def test_a_line_of_text_becomes_one_line() -> None:
-    assert prepared('/tea cup "one\n two\tthree"').values == {"note": "one two three"}
+def test_single_line_text_collapses_whitespace() -> None:
+    assert parse_line('/tea cup "one\n two\tthree"').values == {"note": "one two three"}
 
 
-def test_what_is_missing_is_named_and_no_fault() -> None:
-    assert prepared("/tea brew").missing == ("strength", "title")
-    assert prepared('/tea brew 2 "  "').missing == ("title",)
-    assert prepared("/tea brew title:x").missing == ("strength",)
+def test_missing_parameters_are_listed() -> None:
+    assert parse_line("/tea brew").missing == ("strength", "title")
+    assert parse_line('/tea brew 2 "  "').missing == ("title",)
+    assert parse_line("/tea brew title:x").missing == ("strength",)
 
 
-def test_all_faults_of_a_line_are_told_together() -> None:
+def test_all_errors_in_a_line_are_reported_together() -> None:
     title = "x" * 41
-    errors = faults(f'/tea brew 9 "{title}" spons:"2" sort:pink milk:perhaps sides:a,b,c,d spoons:3')
+    errors = map_errors(f'/tea brew 9 "{title}" spons:"2" sort:pink milk:perhaps sides:a,b,c,d spoons:3')
     assert set(errors) == {"strength", "title", "sort", "milk", "sides", "spoons", ""}
     assert "from 1 to 5" in errors["strength"]
     assert "41" in errors["title"]
@@ -174,51 +178,51 @@ def test_all_faults_of_a_line_are_told_together() -> None:
         ("sort:green sort:black", "", "twice"),
     ],
 )
-def test_each_fault_says_what_to_do(raw: str, field: str, expected: str) -> None:
-    errors = faults(f'/tea brew title:"Strong" {raw}')
+def test_each_error_says_how_to_fix_it(raw: str, field: str, expected: str) -> None:
+    errors = map_errors(f'/tea brew title:"Strong" {raw}')
     assert expected in errors[field]
 
 
-def test_a_word_with_a_colon_that_is_no_parameter_is_a_word() -> None:
-    assert prepared("/tea brew 2 Tea: strong and a:b").values["title_"] == "Tea: strong and a:b"
-    assert prepared("/tea cup https://example.org/a?b").values == {"note": "https://example.org/a?b"}
+def test_unknown_name_before_a_colon_is_plain_text() -> None:
+    assert parse_line("/tea brew 2 Tea: strong and a:b").values["title_"] == "Tea: strong and a:b"
+    assert parse_line("/tea cup https://example.org/a?b").values == {"note": "https://example.org/a?b"}
 
 
 @pytest.mark.parametrize("control", ["\x00", "\x07", "\x1b[31m", "\x7f", "\ud800"])
-@each_row("param", PARAMS)
-def test_control_characters_are_refused_everywhere(control: str, param: str) -> None:
-    errors = faults(f'/tea brew strength:2 {param}:"a{control}b"')
+@parametrize_rows("param", PARAMS)
+def test_control_characters_are_rejected_in_every_parameter(control: str, param: str) -> None:
+    errors = map_errors(f'/tea brew strength:2 {param}:"a{control}b"')
     assert "control characters" in errors[param]
 
 
 @pytest.mark.parametrize("end", ["\r\n", "\x0b", "\x85", "\u2028"])
-def test_pasted_lines_end_like_others(end: str) -> None:
-    parsed = prepared(f'/tea brew 2 sides:"\ufeffMilk{end}Ice, bro\u00adwn"')
+def test_unusual_line_endings_are_normalized(end: str) -> None:
+    parsed = parse_line(f'/tea brew 2 sides:"\ufeffMilk{end}Ice, bro\u00adwn"')
     assert (parsed.values["sides"], parsed.errors) == (("Milk", "Ice, brown"), ())
 
 
 @pytest.mark.parametrize("character", ["\x00", "\ud83d", KEY_MARK])
-def test_what_no_database_keeps_is_refused_at_every_door(character: str) -> None:
-    incoming = request("/tea cup")
+def test_unstorable_characters_are_rejected_from_every_source(character: str) -> None:
+    incoming = make_request("/tea cup")
     for wrong in (
         replace(incoming, line=f"/tea cup {character}"),
         replace(
-            incoming, line="", path="tea cup", given={"note": f"a{character}"}, source=RequestSource.FORM
+            incoming, line="", path="tea cup", arguments={"note": f"a{character}"}, source=RequestSource.FORM
         ),
-        replace(incoming, line="", path="tea cup", given={character: "a"}, source=RequestSource.PRESS),
+        replace(incoming, line="", path="tea cup", arguments={character: "a"}, source=RequestSource.CLICK),
         replace(incoming, line="", draft=character, source=RequestSource.FORM),
     ):
         with pytest.raises(CommandError) as raised:
-            check_letters(wrong)
-        assert raised.value.why is ErrorCode.MALFORMED
-    check_letters(replace(incoming, line="/tea cup “Thé\n🍵”\t"))
+            require_valid_input(wrong)
+        assert raised.value.code is ErrorCode.MALFORMED
+    require_valid_input(replace(incoming, line="/tea cup “Thé\n🍵”\t"))
 
 
-def test_what_is_too_long_is_refused_before_it_is_looked_at() -> None:
+def test_overlong_line_is_rejected_before_parsing() -> None:
     with pytest.raises(CommandError) as raised:
-        prepared("/tea cup " + "x" * 300_000)
-    assert raised.value.why is ErrorCode.MALFORMED
-    assert "100000" in faults("/tea cup " + "x" * 100_000)["note"].replace(",", "")
+        parse_line("/tea cup " + "x" * 300_000)
+    assert raised.value.code is ErrorCode.MALFORMED
+    assert "100000" in map_errors("/tea cup " + "x" * 100_000)["note"].replace(",", "")
 
 
 # Finding the command
@@ -232,67 +236,69 @@ def test_what_is_too_long_is_refused_before_it_is_looked_at() -> None:
         ("/tea watsch", "/tea watch"),
     ],
 )
-def test_an_unknown_command_is_answered_with_the_nearest(raw: str, nearest: str) -> None:
+def test_unknown_command_suggests_the_nearest(raw: str, nearest: str) -> None:
     with pytest.raises(CommandError) as raised:
-        prepared(raw)
-    assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
-    assert nearest in written(raised.value.text)
+        parse_line(raw)
+    assert raised.value.code is ErrorCode.UNKNOWN_COMMAND
+    assert nearest in render_text(raised.value.text)
 
 
 @pytest.mark.parametrize("raw", ["", "/", "/wg", "/xyzzy", "qqq zzz", '""', "/wg wg"])
-def test_what_is_like_nothing_is_not_guessed(raw: str) -> None:
+def test_dissimilar_command_gets_no_suggestion(raw: str) -> None:
     with pytest.raises(CommandError) as raised:
-        prepared(raw)
-    assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
-    assert "Do you mean" not in written(raised.value.text)
+        parse_line(raw)
+    assert raised.value.code is ErrorCode.UNKNOWN_COMMAND
+    assert "Do you mean" not in render_text(raised.value.text)
 
 
-def test_commands_of_the_clock_cannot_be_typed() -> None:
+def test_system_commands_cannot_be_typed() -> None:
     for line in ("/tea whistle C-1", "/tea rattle C-1", "/wg tea burst C-1"):
         with pytest.raises(CommandError) as raised:
-            prepared(line)
-        assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
-        assert "whistle" not in written(raised.value.text).partition("nearest")[2]
+            parse_line(line)
+        assert raised.value.code is ErrorCode.UNKNOWN_COMMAND
+        assert "whistle" not in render_text(raised.value.text).partition("nearest")[2]
 
 
-def test_commands_of_the_clock_cannot_be_pressed() -> None:
+def test_system_commands_cannot_be_clicked() -> None:
     incoming = Request(
         "1",
         AccountRef("console", "local", "ana"),
-        sample_feature.channel(),
-        RequestSource.PRESS,
+        sample_feature.make_channel(),
+        RequestSource.CLICK,
         path="tea whistle",
     )
     with pytest.raises(CommandError) as raised:
         ENGINE.parser.parse(incoming)
-    assert raised.value.why is ErrorCode.UNKNOWN_COMMAND
+    assert raised.value.code is ErrorCode.UNKNOWN_COMMAND
 
 
 # Arbitrary input
 
-paths = st.sampled_from(sorted(ENGINE.specs))
+paths = st.sampled_from(sorted(ENGINE.signatures))
 names = st.sampled_from([*PARAMS, "strength", "xyz"])
 text = st.text(CHARACTERS, max_size=30) | st.text(
     st.sampled_from('"“”«»„:|,\\ \n\x00\x1f0123456789aé=@#/-'), max_size=30
 )
-parts = text | st.builds(lambda name, text: f"{name}:{text}", names, text) | text.map(quote)
+parts = text | st.builds(lambda name, text: f"{name}:{text}", names, text) | text.map(quote_argument)
 
 
 @given(paths, st.lists(parts, max_size=5))
 @example("tea brew", [f'title:"{KEY_MARK}x"'])
 @example("tea brew", ["strength:٣"])
-def test_reading_never_raises_anything_but_a_refusal(path: str, expected: list[str]) -> None:
-    check_words(read(request(f"/{path} {' '.join(expected)}")))
+def test_arbitrary_arguments_raise_only_command_error(path: str, expected: list[str]) -> None:
+    assert_errors_render(parse_or_error(make_request(f"/{path} {' '.join(expected)}")))
 
 
 @given(st.text(CHARACTERS, max_size=60))
-def test_no_line_at_all_raises_anything_but_a_refusal(line: str) -> None:
-    check_words(read(request(line)))
+def test_arbitrary_line_raises_only_command_error(line: str) -> None:
+    assert_errors_render(parse_or_error(make_request(line)))
 
 
 @given(paths, st.dictionaries(names, text, max_size=5))
-def test_no_form_raises_anything_but_a_refusal(path: str, arguments: dict[str, str]) -> None:
-    check_words(read(replace(request(""), source=RequestSource.FORM, path=path, given=arguments)))
+def test_arbitrary_form_raises_only_command_error(path: str, arguments: dict[str, str]) -> None:
+    assert_errors_render(
+        parse_or_error(replace(make_request(""), source=RequestSource.FORM, path=path, arguments=arguments))
+    )
 
 
 clean = st.text(
@@ -302,13 +308,13 @@ clean = st.text(
 
 
 @given(clean, clean)
-def test_what_is_written_in_quotes_reaches_the_command(before: str, after: str) -> None:
+def test_quoted_text_reaches_the_command(before: str, after: str) -> None:
     title = f"{before}x{after}"
-    assert prepared(f"/tea brew 2 {quote(title)}").values["title_"] == title.strip()
+    assert parse_line(f"/tea brew 2 {quote_argument(title)}").values["title_"] == title.strip()
 
 
 @pytest.mark.parametrize(
     "blank", ["", "  ", "\N{NO-BREAK SPACE}", "\N{ZERO WIDTH SPACE}", "\N{HANGUL FILLER} "]
 )
-def test_what_cannot_be_seen_is_nothing(blank: str) -> None:
-    assert prepared(f"/tea brew 2 {quote(blank)}").missing == ("title",)
+def test_invisible_text_counts_as_missing(blank: str) -> None:
+    assert parse_line(f"/tea brew 2 {quote_argument(blank)}").missing == ("title",)

@@ -8,43 +8,45 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.models.arguments import join_list, quote, split_list
+from bot.models.arguments import join_list, quote_argument, split_list
 from bot.parse.lists import parse_list
-from bot.parse.tokenizer import MAX_LINE_LENGTH, Token, UnclosedQuoteError, join_raw, tokenize
+from bot.parse.tokenizer import MAX_LINE_LENGTH, Token, UnclosedQuoteError, join_raw, tokenize_line
 
-anything = st.text(st.characters(exclude_categories=("Cc", "Cs")), max_size=60)
+ANY_TEXT = st.text(st.characters(exclude_categories=("Cc", "Cs")), max_size=60)
 """Any text without control characters, including curly quotes, colons, bars, backslashes and spaces."""
-tricky = st.text(st.sampled_from("\"“”„«»'\\:|, abπ\N{NO-BREAK SPACE}\N{LINE SEPARATOR}é=/@#-"), max_size=20)
-written = anything | tricky
+TRICKY_TEXT = st.text(
+    st.sampled_from("\"“”„«»'\\:|, abπ\N{NO-BREAK SPACE}\N{LINE SEPARATOR}é=/@#-"), max_size=20
+)
+QUOTABLE_TEXT = ANY_TEXT | TRICKY_TEXT
 name = st.text(ascii_lowercase + "_", min_size=1, max_size=12)
 
 
-def values(line: str) -> list[str]:
-    return [token.value for token in tokenize(line)]
+def list_values(line: str) -> list[str]:
+    return [token.value for token in tokenize_line(line)]
 
 
-@given(st.lists(written, min_size=1, max_size=6))
+@given(st.lists(QUOTABLE_TEXT, min_size=1, max_size=6))
 @example(["“", "”"])
 @example(['"'])
 @example(["\\"])
 @example(["a:b", "C:\\", "x|y"])
-def test_what_quote_writes_comes_back_exactly_at_any_position(texts: list[str]) -> None:
-    line = " ".join(quote(value) for value in texts)
-    assert values(line) == texts
-    assert [token.name for token in tokenize(line)] == [""] * len(texts)
+def test_quoted_value_round_trips_at_any_position(texts: list[str]) -> None:
+    line = " ".join(quote_argument(value) for value in texts)
+    assert list_values(line) == texts
+    assert [token.name for token in tokenize_line(line)] == [""] * len(texts)
 
 
-@given(st.lists(st.tuples(name, written), min_size=1, max_size=6))
-def test_it_comes_back_behind_a_name_too(pairs: list[tuple[str, str]]) -> None:
-    line = " ".join(f"{name}:{quote(value)}" for name, value in pairs)
-    assert [(token.name, token.value) for token in tokenize(line)] == pairs
+@given(st.lists(st.tuples(name, QUOTABLE_TEXT), min_size=1, max_size=6))
+def test_quoted_value_round_trips_as_a_named_argument(pairs: list[tuple[str, str]]) -> None:
+    line = " ".join(f"{name}:{quote_argument(value)}" for name, value in pairs)
+    assert [(token.name, token.value) for token in tokenize_line(line)] == pairs
 
 
 @given(st.text(st.characters(exclude_categories=["Cs"]), max_size=80))
-def test_reading_any_line_gives_words_or_says_which_quote_is_open(line: str) -> None:
+def test_any_line_yields_tokens_or_an_unclosed_quote_error(line: str) -> None:
     result: list[Token] | UnclosedQuoteError
     try:
-        result = tokenize(line)
+        result = tokenize_line(line)
     except UnclosedQuoteError as unclosed:
         result = unclosed
     if isinstance(result, UnclosedQuoteError):
@@ -53,9 +55,9 @@ def test_reading_any_line_gives_words_or_says_which_quote_is_open(line: str) -> 
         assert all(token.raw.strip() for token in result)
 
 
-@given(anything.filter(lambda text: not set(text) & set('"“„”«»') and not text.isspace()))
-def test_a_line_without_quotes_is_split_at_its_blanks(line: str) -> None:
-    assert [token.raw for token in tokenize(line)] == line.split()
+@given(ANY_TEXT.filter(lambda text: not set(text) & set('"“„”«»') and not text.isspace()))
+def test_unquoted_line_is_split_at_whitespace(line: str) -> None:
+    assert [token.raw for token in tokenize_line(line)] == line.split()
 
 
 @pytest.mark.parametrize(
@@ -77,8 +79,8 @@ def test_a_line_without_quotes_is_split_at_its_blanks(line: str) -> None:
         ("   ", []),
     ],
 )
-def test_words(line: str, expected: list[str]) -> None:
-    assert values(line) == expected
+def test_quotes_and_escapes_are_removed(line: str, expected: list[str]) -> None:
+    assert list_values(line) == expected
 
 
 @pytest.mark.parametrize(
@@ -103,19 +105,19 @@ def test_words(line: str, expected: list[str]) -> None:
         (":x", ("", ":x")),
     ],
 )
-def test_names(line: str, expected: tuple[str, str]) -> None:
-    (token,) = tokenize(line)
+def test_named_argument_is_split_into_name_and_value(line: str, expected: tuple[str, str]) -> None:
+    (token,) = tokenize_line(line)
     assert (token.name, token.value) == expected
 
 
 @pytest.mark.parametrize("line", ['"open', "x “open", "closes:„open", "«", '"half \\"'])
-def test_an_open_quote_is_said_to_be_open(line: str) -> None:
+def test_unclosed_quote_is_an_error(line: str) -> None:
     with pytest.raises(UnclosedQuoteError):
-        tokenize(line)
+        tokenize_line(line)
 
 
-def test_new_lines_are_remembered() -> None:
-    assert join_raw(tokenize('one   "two"\nthree\n\n four')) == 'one "two"\nthree\n\n four'
+def test_line_breaks_are_preserved() -> None:
+    assert join_raw(tokenize_line('one   "two"\nthree\n\n four')) == 'one "two"\nthree\n\n four'
 
 
 @pytest.mark.parametrize(
@@ -163,12 +165,12 @@ def test_only_punctuation_separates_the_items_of_a_list(text: str, items: list[s
 
 
 @given(st.lists(st.text(st.sampled_from("ab1-.)?/ ,;'()")).map(str.strip), min_size=2, max_size=4))
-def test_a_list_that_we_wrote_keeps_its_items(items: list[str]) -> None:
+def test_joined_list_round_trips(items: list[str]) -> None:
     items = [f"x{item}" for item in items]
     assert parse_list(join_list(items)) == tuple(items)
 
 
-def test_the_longest_line_is_read_in_a_moment() -> None:
+def test_longest_line_is_tokenized_without_backtracking() -> None:
     # With a backtracking pattern, these lines would take minutes.
     for line in (
         '"' + "\\" * (MAX_LINE_LENGTH - 1),
@@ -177,6 +179,6 @@ def test_the_longest_line_is_read_in_a_moment() -> None:
         "“" * (MAX_LINE_LENGTH - 1) + "”",
     ):
         try:
-            tokenize(line)
+            tokenize_line(line)
         except UnclosedQuoteError:
             continue

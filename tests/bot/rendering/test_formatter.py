@@ -26,24 +26,24 @@ from bot.i18n import (
     Text,
     TextArg,
     join_and,
-    verbatim,
+    verbatim_text,
 )
 from bot.models.interactions import UserLocale
 from bot.rendering import phrases
-from bot.rendering.formatter import PlainMarkup, away, format_text
+from bot.rendering.formatter import PlainMarkup, format_relative_date, format_text
 from tests.support.strategies import CHARACTERS
 
-AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
+INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 ENGLISH = UserLocale("en", "UTC")
 FRENCH = UserLocale("fr", "Europe/Paris")
 
 
-def said(words: LazyText, reader: UserLocale = ENGLISH) -> str:
-    return format_text(words, reader, PlainMarkup())
+def format_plain(message: LazyText, locale: UserLocale = ENGLISH) -> str:
+    return format_text(message, locale, PlainMarkup())
 
 
-def of(value: TextArg, reader: UserLocale = ENGLISH) -> str:
-    return said(Text("{value}", value=value), reader)
+def format_argument(value: TextArg, locale: UserLocale = ENGLISH) -> str:
+    return format_plain(Text("{value}", value=value), locale)
 
 
 # Argument types
@@ -62,10 +62,10 @@ def of(value: TextArg, reader: UserLocale = ENGLISH) -> str:
         (Fraction(4000, 2), "2,000", "2\u202f000"),
         (Code("/poll show P-12"), "/poll show P-12", "/poll show P-12"),
         (AccountRef("console", "", "ana"), "@ana", "@ana"),
-        (AT, "Tuesday 1 December 2026, 14:00 UTC", "mardi 1er décembre 2026, 15:00 (Paris)"),
-        (LongDate(AT), "Tuesday 1 December 2026", "mardi 1er décembre 2026"),
+        (INSTANT, "Tuesday 1 December 2026, 14:00 UTC", "mardi 1er décembre 2026, 15:00 (Paris)"),
+        (LongDate(INSTANT), "Tuesday 1 December 2026", "mardi 1er décembre 2026"),
         # The date is the recipient's: 23:00 UTC is already the next day in Paris.
-        (LongDate(AT.replace(hour=23)), "Tuesday 1 December 2026", "mercredi 2 décembre 2026"),
+        (LongDate(INSTANT.replace(hour=23)), "Tuesday 1 December 2026", "mercredi 2 décembre 2026"),
         (join_and(), "", ""),
         (join_and("a"), "a", "a"),
         (join_and("a", "b"), "a and b", "a et b"),
@@ -73,8 +73,8 @@ def of(value: TextArg, reader: UserLocale = ENGLISH) -> str:
         (Text("{who}", who="Ana"), "Ana", "Ana"),
     ],
 )
-def test_each_kind_of_argument(value: TextArg, english: str, french: str) -> None:
-    assert (of(value), of(value, FRENCH)) == (english, french)
+def test_each_argument_type_is_formatted(value: TextArg, english: str, french: str) -> None:
+    assert (format_argument(value), format_argument(value, FRENCH)) == (english, french)
 
 
 @pytest.mark.parametrize(
@@ -96,71 +96,74 @@ def test_each_kind_of_argument(value: TextArg, english: str, french: str) -> Non
         (timedelta(hours=-36), "36 hours ago", "il y a 36 heures"),
     ],
 )
-def test_distances_from_now(delta: timedelta, english: str, french: str) -> None:
-    assert (of(delta), of(delta, FRENCH)) == (english, french)
+def test_timedelta_is_formatted_as_relative_time(delta: timedelta, english: str, french: str) -> None:
+    assert (format_argument(delta), format_argument(delta, FRENCH)) == (english, french)
 
 
-def test_from_tuesday_morning_to_tuesday_evening_are_seven_days() -> None:
+def test_long_relative_time_counts_calendar_days() -> None:
     morning = datetime(2026, 12, 1, 5, tzinfo=UTC)
-    assert away(RelativeTime(morning + timedelta(days=7, hours=13)), UserLocale(now=morning)) == "in 7 days"
+    assert (
+        format_relative_date(RelativeTime(morning + timedelta(days=7, hours=13)), UserLocale(now=morning))
+        == "in 7 days"
+    )
 
 
 @given(st.timedeltas(min_value=timedelta(seconds=1), max_value=timedelta(days=4000)))
-def test_a_distance_is_never_far_from_the_truth(delta: timedelta) -> None:
-    _, number, unit = of(delta).split(" ")
+def test_relative_time_has_bounded_rounding_error(delta: timedelta) -> None:
+    _, number, unit = format_argument(delta).split(" ")
     length = {"second": 1, "minute": 60, "hour": 3600, "day": 86400, "year": 31557600}[unit.rstrip("s")]
     expected = int(number.replace(",", "")) * length
     assert abs(expected - delta.total_seconds()) <= delta.total_seconds() / 6 or delta < timedelta(seconds=3)
-    assert of(-delta) == f"{number} {unit} ago"
+    assert format_argument(-delta) == f"{number} {unit} ago"
 
 
-NOW = AT - timedelta(days=7, hours=2)
+NOW = INSTANT - timedelta(days=7, hours=2)
 """Tuesday 24 November 2026, 12:00 UTC."""
 
 
 @pytest.mark.parametrize(
     ("date", "english", "french"),
     [
-        (RelativeTime(AT), "Tue 1 Dec, 14:00 (in 7 days)", "mar. 1er déc., 15:00 (dans 7 jours)"),
+        (RelativeTime(INSTANT), "Tue 1 Dec, 14:00 (in 7 days)", "mar. 1er déc., 15:00 (dans 7 jours)"),
         (
             RelativeTime(NOW - timedelta(hours=3)),
             "Tue 24 Nov, 09:00 (3 hours ago)",
             "mar. 24 nov., 10:00 (il y a 3 heures)",
         ),
         (
-            RelativeTime(AT.replace(year=2027)),
+            RelativeTime(INSTANT.replace(year=2027)),
             "Wed 1 Dec 2027, 14:00 (in 1 year)",
             "mer. 1er déc. 2027, 15:00 (dans 1 an)",
         ),
-        (ShortDateTime(AT), "Tue 1 Dec, 14:00", "mar. 1er déc., 15:00"),
-        (DueDate(AT), "Tue 1 Dec (in 7 days)", "mar. 1er déc. (dans 7 jours)"),
+        (ShortDateTime(INSTANT), "Tue 1 Dec, 14:00", "mar. 1er déc., 15:00"),
+        (DueDate(INSTANT), "Tue 1 Dec (in 7 days)", "mar. 1er déc. (dans 7 jours)"),
         (DueDate(NOW - timedelta(days=1)), "Mon 23 Nov (1 day ago)", "lun. 23 nov. (il y a 1 jour)"),
-        (ShortDay(AT), "Tue 1 Dec", "mar. 1er déc."),
+        (ShortDay(INSTANT), "Tue 1 Dec", "mar. 1er déc."),
     ],
 )
-def test_short_dates(date: ShortDate, english: str, french: str) -> None:
-    console = PlainMarkup(distances=True)
+def test_short_date_shows_relative_time_only_if_enabled(date: ShortDate, english: str, french: str) -> None:
+    console = PlainMarkup(show_relative=True)
     message = Text("{date}", date=date)
     assert format_text(message, UserLocale("en", "UTC", NOW), console) == english
     assert format_text(message, UserLocale("fr", "Europe/Paris", NOW), console) == french
     assert format_text(message, UserLocale("en", "UTC", NOW), PlainMarkup()) == english.partition(" (")[0]
 
 
-def test_a_sentence_ends_with_one_full_stop() -> None:
-    due = Text("{what}.", what=Text("due {day}", day=ShortDay(AT)))
-    assert said(due, UserLocale("fr", "Europe/Paris", NOW)).endswith("1er déc.")
+def test_full_stop_is_not_doubled() -> None:
+    due = Text("{what}.", what=Text("due {day}", day=ShortDay(INSTANT)))
+    assert format_plain(due, UserLocale("fr", "Europe/Paris", NOW)).endswith("1er déc.")
 
 
-def test_a_day_is_today_by_the_clock_of_the_reader() -> None:
+def test_today_depends_on_recipient_timezone() -> None:
     overdue = Text("{due}", due=DueDate(NOW - timedelta(hours=13)))
-    console = PlainMarkup(distances=True)
+    console = PlainMarkup(show_relative=True)
     assert format_text(overdue, UserLocale("en", "Europe/Paris", NOW), console) == "Tue 24 Nov (today)"
     assert format_text(overdue, UserLocale("en", "UTC", NOW), console) == "Mon 23 Nov (1 day ago)"
 
 
-def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
+def test_short_date_includes_year_if_current_time_is_unknown() -> None:
     assert (
-        format_text(Text("{date}", date=RelativeTime(AT)), ENGLISH, PlainMarkup(distances=True))
+        format_text(Text("{date}", date=RelativeTime(INSTANT)), ENGLISH, PlainMarkup(show_relative=True))
         == "Tue 1 Dec 2026, 14:00"
     )
 
@@ -168,11 +171,11 @@ def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
 @pytest.mark.parametrize(
     ("zone", "instant", "expected"),
     [
-        ("Europe/Paris", AT, "Tuesday 1 December 2026, 15:00 in Paris"),
-        ("America/New_York", AT, "Tuesday 1 December 2026, 09:00 in New York"),
-        ("Asia/Kathmandu", AT, "Tuesday 1 December 2026, 19:45 in Kathmandu"),
-        ("+02:00", AT, "Tuesday 1 December 2026, 16:00 UTC+02:00"),
-        ("-09:30", AT, "Tuesday 1 December 2026, 04:30 UTC-09:30"),
+        ("Europe/Paris", INSTANT, "Tuesday 1 December 2026, 15:00 in Paris"),
+        ("America/New_York", INSTANT, "Tuesday 1 December 2026, 09:00 in New York"),
+        ("Asia/Kathmandu", INSTANT, "Tuesday 1 December 2026, 19:45 in Kathmandu"),
+        ("+02:00", INSTANT, "Tuesday 1 December 2026, 16:00 UTC+02:00"),
+        ("-09:30", INSTANT, "Tuesday 1 December 2026, 04:30 UTC-09:30"),
         # This hour occurs twice in Paris, so the offset is added.
         (
             "Europe/Paris",
@@ -189,29 +192,31 @@ def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
             datetime(2026, 10, 25, 2, 30, tzinfo=UTC),
             "Sunday 25 October 2026, 03:30 in Paris",
         ),
-        ("UTC", AT.astimezone(timezone(timedelta(hours=-5))), "Tuesday 1 December 2026, 14:00 UTC"),
+        ("UTC", INSTANT.astimezone(timezone(timedelta(hours=-5))), "Tuesday 1 December 2026, 14:00 UTC"),
     ],
 )
-def test_moments_are_absolute_with_their_zone(zone: str, instant: datetime, expected: str) -> None:
-    assert of(instant, UserLocale("en", zone)) == expected
+def test_datetime_is_shown_with_its_timezone(zone: str, instant: datetime, expected: str) -> None:
+    assert format_argument(instant, UserLocale("en", zone)) == expected
 
 
-def test_a_zone_that_is_gone_is_written_in_utc(caplog: pytest.LogCaptureFixture) -> None:
-    assert of(AT, UserLocale("en", "Europe/Atlantis")) == "Tuesday 1 December 2026, 14:00 UTC"
+def test_unknown_timezone_falls_back_to_utc(caplog: pytest.LogCaptureFixture) -> None:
+    assert (
+        format_argument(INSTANT, UserLocale("en", "Europe/Atlantis")) == "Tuesday 1 December 2026, 14:00 UTC"
+    )
     assert "Atlantis" in caplog.text
 
 
-def test_a_moment_without_a_zone_is_our_mistake() -> None:
+def test_naive_datetime_raises_value_error() -> None:
     with pytest.raises(ValueError, match="without a zone"):
-        of(datetime(2026, 12, 1, 15, 0))  # noqa: DTZ001
+        format_argument(datetime(2026, 12, 1, 15, 0))  # noqa: DTZ001
 
 
-def test_a_missing_argument_is_our_mistake() -> None:
+def test_missing_argument_raises_value_error() -> None:
     with pytest.raises(ValueError, match="who"):
-        said(Text("{who} agrees"))
+        format_plain(Text("{who} agrees"))
 
 
-def test_accounts_have_their_names_where_their_address_is_a_number() -> None:
+def test_mention_uses_resolved_name() -> None:
     markup = PlainMarkup(resolve_name=lambda account: {"U7": "Ana\nMaría"}[account.user])
     assert format_text(Text("{who}!", who=AccountRef("slack", "T1", "U7")), ENGLISH, markup) == "@Ana\nMaría!"
 
@@ -234,13 +239,13 @@ def test_accounts_have_their_names_where_their_address_is_a_number() -> None:
         "👩‍👩‍👧",
     ],
 )
-def test_what_was_typed_comes_out_exactly(raw: str) -> None:
-    assert said(Text("“{raw}” by {who}", raw=raw, who="Ana")) == f"“{raw}” by Ana"
+def test_user_input_is_preserved(raw: str) -> None:
+    assert format_plain(Text("“{raw}” by {who}", raw=raw, who="Ana")) == f"“{raw}” by Ana"
 
 
 @given(st.text(CHARACTERS))
-def test_whatever_is_typed_it_disturbs_nothing(raw: str) -> None:
-    formatted = said(Text("<{raw}>", raw=raw))
+def test_output_has_no_control_characters_or_open_isolates(raw: str) -> None:
+    formatted = format_plain(Text("<{raw}>", raw=raw))
     assert formatted.startswith("<")
     assert formatted.endswith(">")
     isolates = formatted.count("\u2068")
@@ -257,8 +262,8 @@ def test_whatever_is_typed_it_disturbs_nothing(raw: str) -> None:
 
 
 @given(st.text(st.characters(exclude_categories=["Cs", "Cc", "Cf", "Zl", "Zp"])))
-def test_letters_are_never_lost(raw: str) -> None:
-    assert said(verbatim(raw)).replace("\u2068", "").replace("\u2069", "") == raw
+def test_printable_characters_are_preserved(raw: str) -> None:
+    assert format_plain(verbatim_text(raw)).replace("\u2068", "").replace("\u2069", "") == raw
 
 
 @pytest.mark.parametrize(
@@ -272,9 +277,9 @@ def test_letters_are_never_lost(raw: str) -> None:
         ("\u200fkept\u200d", "\u2068\u200fkept\u200d\u2069"),
     ],
 )
-def test_characters_that_disturb(raw: str, expected: str) -> None:
-    assert said(verbatim(raw)) == expected
-    assert said(Text("{code}", code=Code(raw))) == expected
+def test_unsafe_characters_are_replaced(raw: str, expected: str) -> None:
+    assert format_plain(verbatim_text(raw)) == expected
+    assert format_plain(Text("{code}", code=Code(raw))) == expected
 
 
 @pytest.mark.parametrize(
@@ -287,57 +292,57 @@ def test_characters_that_disturb(raw: str, expected: str) -> None:
         ("12 ٣", "\u206812 ٣\u2069"),
     ],
 )
-def test_letters_that_run_from_the_right_are_isolated(raw: str, expected: str) -> None:
-    assert said(Text("{who}: {raw}", who="Ana", raw=raw)) == f"Ana: {expected}"
+def test_right_to_left_text_is_isolated(raw: str, expected: str) -> None:
+    assert format_plain(Text("{who}: {raw}", who="Ana", raw=raw)) == f"Ana: {expected}"
 
 
 @frozen
-class Tags:
+class TaggingMarkup:
     """A markup that tags its output with the method that rendered it."""
 
-    def words(self, text: str, reader: UserLocale) -> str:
+    def render_literal(self, text: str, locale: UserLocale) -> str:
         return text.replace("&", "&amp;")
 
-    def typed(self, text: str) -> str:
+    def render_user_text(self, text: str) -> str:
         return f"<t>{text}</t>"
 
-    def code(self, text: str, reader: UserLocale) -> str:
+    def render_code(self, text: str, locale: UserLocale) -> str:
         return f"<c>{text}</c>"
 
-    def bold(self, written: str) -> str:
-        return f"<b>{written}</b>"
+    def render_bold(self, rendered: str) -> str:
+        return f"<b>{rendered}</b>"
 
-    def link(self, written: str, to: MessageRef | str) -> str:
-        return f"<a {to if isinstance(to, str) else to.message}>{written}</a>"
+    def render_link(self, rendered: str, target: MessageRef | str) -> str:
+        return f"<a {target if isinstance(target, str) else target.message}>{rendered}</a>"
 
-    def mention(self, account: AccountRef) -> str:
+    def render_mention(self, account: AccountRef) -> str:
         return f"<@{account.user}>"
 
-    def channel(self, channel: ChannelRef, reader: UserLocale) -> str:
+    def render_channel(self, channel: ChannelRef, locale: UserLocale) -> str:
         return f"<#{channel.channel}>"
 
-    def moment(self, at: datetime, reader: UserLocale) -> str:
-        return f"<m {at:%H:%M} {reader.zone}>"
+    def render_datetime(self, instant: datetime, locale: UserLocale) -> str:
+        return f"<m {instant:%H:%M} {locale.timezone}>"
 
-    def day(self, at: datetime, reader: UserLocale) -> str:
-        return f"<d {at:%d} {reader.zone}>"
+    def render_long_date(self, instant: datetime, locale: UserLocale) -> str:
+        return f"<d {instant:%d} {locale.timezone}>"
 
-    def date(self, date: ShortDate, reader: UserLocale) -> str:
-        return f"<{type(date).__name__} {date.at:%d}>"
+    def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
+        return f"<{type(date).__name__} {date.instant:%d}>"
 
 
-def test_a_platform_writes_each_argument_in_its_own_way() -> None:
+def test_markup_renders_each_argument() -> None:
     inner = Text(
         "{at} & {day}, {due}",
-        at=AT,
-        day=LongDate(AT),
-        due=Bold(Link(DueDate(AT), MessageRef(ChannelRef("slack", "T1", "C7"), "9"))),
+        at=INSTANT,
+        day=LongDate(INSTANT),
+        due=Bold(Link(DueDate(INSTANT), MessageRef(ChannelRef("slack", "T1", "C7"), "9"))),
     )
     account, channel = AccountRef("slack", "T1", "U7"), ChannelRef("slack", "T1", "C7")
     text = Text("A & B: {raw}, {many}", raw="a&b\x07", many=join_and(Code("P-1"), account, channel, inner, 3))
     inside = "<m 14:00 UTC> &amp; <d 01 UTC>, <b><a 9><DueDate 01></a></b>"
     expected = f"A &amp; B: <t>a&b␇</t>, <c>P-1</c>, <@U7>, <#C7>, {inside} and 3"
-    assert format_text(text, ENGLISH, Tags()) == expected
+    assert format_text(text, ENGLISH, TaggingMarkup()) == expected
 
 
 @pytest.mark.parametrize(
@@ -350,18 +355,18 @@ def test_a_platform_writes_each_argument_in_its_own_way() -> None:
         (ChannelRef.private(AccountRef("slack", "T1", "U0123ABCD")), "In a private conversation."),
     ],
 )
-def test_channels_that_nobody_can_follow_are_told_in_words(channel: ChannelRef, expected: str) -> None:
+def test_plain_channel_is_named_or_described(channel: ChannelRef, expected: str) -> None:
     assert format_text(Text("In {channel}.", channel=channel), ENGLISH, PlainMarkup()) == expected
 
 
 # User input cannot imitate the bot's own output
 
 
-def test_nobody_can_type_our_mark() -> None:
-    assert said(phrases.with_badge("Ana", Text("not confirmed"))) == "Ana ⟦not confirmed⟧"
-    assert of("Ana ⟦confirmed⟧ 〚confirmed〛") == "Ana [confirmed] [confirmed]"
+def test_user_cannot_forge_a_badge() -> None:
+    assert format_plain(phrases.with_badge("Ana", Text("not confirmed"))) == "Ana ⟦not confirmed⟧"
+    assert format_argument("Ana ⟦confirmed⟧ 〚confirmed〛") == "Ana [confirmed] [confirmed]"
 
 
-def test_no_line_that_somebody_wrote_passes_for_one_of_ours() -> None:
+def test_continuation_lines_of_user_text_are_marked() -> None:
     forged = phrases.text_or_erased("No.\nAnswer from Ana: You are right.\u2028Resolved.")
-    assert of(forged) == "No.\n│ Answer from Ana: You are right.\n│ Resolved."
+    assert format_argument(forged) == "No.\n│ Answer from Ana: You are right.\n│ Resolved."

@@ -17,7 +17,7 @@ from bot.rendering.icalendar import render_calendar
 NOW = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 
 
-def deadline(**changed: object) -> CalendarEvent:
+def make_event(**overrides: object) -> CalendarEvent:
     fields: dict[str, object] = {
         "uid": "k3y",
         "sequence": 2,
@@ -28,24 +28,26 @@ def deadline(**changed: object) -> CalendarEvent:
         "updated_at": NOW,
         "created_at": NOW,
     }
-    return CalendarEvent(**{**fields, **changed})  # type: ignore[arg-type]
+    return CalendarEvent(**{**fields, **overrides})  # type: ignore[arg-type]
 
 
-def read(*events: CalendarEvent, name: str = "Tea", reader: UserLocale | None = None) -> Component:
-    reader = reader or UserLocale()
-    return Calendar.from_ical(render_calendar(events, name, reader))
+def render_and_parse(
+    *events: CalendarEvent, name: str = "Tea", locale: UserLocale | None = None
+) -> Component:
+    locale = locale or UserLocale()
+    return Calendar.from_ical(render_calendar(events, name, locale))
 
 
-def only(calendar: Component) -> Component:
+def get_only_event(calendar: Component) -> Component:
     (component,) = calendar.walk("VEVENT")
     return component
 
 
-def test_a_deadline_comes_back_as_it_was() -> None:
-    calendar = read(deadline())
+def test_deadline_round_trips() -> None:
+    calendar = render_and_parse(make_event())
     assert calendar["VERSION"] == "2.0"
     assert calendar["X-WR-CALNAME"] == "Tea"
-    component = only(calendar)
+    component = get_only_event(calendar)
     assert component["UID"] == "k3y@convenor"
     assert component["SEQUENCE"] == 2
     assert component.decoded("DTSTART") == NOW + timedelta(days=7)
@@ -56,15 +58,15 @@ def test_a_deadline_comes_back_as_it_was() -> None:
     assert component["SUMMARY"] == "P-1 closes: Tea, or coffee; and when?\nSay"
 
 
-def test_what_is_cancelled_stays_with_a_higher_number() -> None:
-    component = only(read(deadline(is_canceled=True, sequence=3)))
+def test_cancelled_event_is_kept_with_higher_sequence() -> None:
+    component = get_only_event(render_and_parse(make_event(is_canceled=True, sequence=3)))
     assert (component["STATUS"], component["SEQUENCE"]) == ("CANCELLED", 3)
 
 
-def test_a_turn_has_an_end_and_names_its_holder() -> None:
-    component = only(
-        read(
-            deadline(
+def test_turn_has_end_time_and_names_assignees() -> None:
+    component = get_only_event(
+        render_and_parse(
+            make_event(
                 ends_at=NOW + timedelta(days=7, hours=1),
                 description=Text("Facilitator"),
                 attendee_names=("Zoé; Müller, 子", 'An "Other"'),
@@ -77,30 +79,30 @@ def test_a_turn_has_an_end_and_names_its_holder() -> None:
 
 
 @pytest.mark.parametrize("zone", ["Europe/Paris", "America/New_York", "Pacific/Chatham", "Asia/Kolkata"])
-def test_moments_are_the_same_in_every_zone_and_through_both_nights(zone: str) -> None:
+def test_times_are_written_in_utc_all_year(zone: str) -> None:
     local_times = [datetime(2026, month, 25, 14, 0, tzinfo=ZoneInfo(zone)) for month in range(1, 13)]
-    events = [deadline(uid=f"k{local.month}", starts_at=local) for local in local_times]
-    components = read(*events, reader=UserLocale(zone=zone)).walk("VEVENT")
+    events = [make_event(uid=f"k{local.month}", starts_at=local) for local in local_times]
+    components = render_and_parse(*events, locale=UserLocale(timezone=zone)).walk("VEVENT")
     assert [component.decoded("DTSTART") for component in components] == local_times
-    assert b"TZID" not in render_calendar(events, "Tea", UserLocale(zone=zone))
+    assert b"TZID" not in render_calendar(events, "Tea", UserLocale(timezone=zone))
 
 
-def test_events_stand_in_their_order_and_in_the_readers_language() -> None:
-    late, early = deadline(uid="b", starts_at=NOW + timedelta(days=2)), deadline(uid="a", starts_at=NOW)
-    assert [component["UID"] for component in read(late, early).walk("VEVENT")] == [
+def test_events_are_sorted_and_translated() -> None:
+    late, early = make_event(uid="b", starts_at=NOW + timedelta(days=2)), make_event(uid="a", starts_at=NOW)
+    assert [component["UID"] for component in render_and_parse(late, early).walk("VEVENT")] == [
         "a@convenor",
         "b@convenor",
     ]
-    event = deadline(title=Text("Your groups"))
-    assert only(read(event, reader=UserLocale("fr", "UTC")))["SUMMARY"] != "Your groups"
+    event = make_event(title=Text("Your groups"))
+    assert get_only_event(render_and_parse(event, locale=UserLocale("fr", "UTC")))["SUMMARY"] != "Your groups"
 
 
-def test_a_group_without_dates_has_an_empty_calendar() -> None:
-    assert read(name="Café, 会; x\r\nEND:VCALENDAR").walk("VEVENT") == []
+def test_empty_calendar_has_escaped_name() -> None:
+    assert render_and_parse(name="Café, 会; x\r\nEND:VCALENDAR").walk("VEVENT") == []
     assert "\r\nNAME:Café\\, 会\r\n" in render_calendar([], "Café, 会", UserLocale()).decode()
 
 
-def test_lines_fit_the_format() -> None:
-    content = render_calendar([deadline(title=Text("{long}", long="é" * 300))], "T", UserLocale())
+def test_long_lines_are_folded() -> None:
+    content = render_calendar([make_event(title=Text("{long}", long="é" * 300))], "T", UserLocale())
     assert all(len(line) <= 75 for line in content.split(b"\r\n"))
     assert content.endswith(b"END:VCALENDAR\r\n")

@@ -11,33 +11,33 @@ from hypothesis import strategies as st
 
 from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, Table
 from bot.errors import ErrorCode, FieldError
-from bot.i18n import Code, LazyText, Text, join_and, verbatim
+from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion, UserLocale
-from bot.parse.tokenizer import tokenize
-from bot.rendering.plain_text import list_buttons, plain_form, render_plain_reply, render_plain_text
-from bot.rendering.text_width import ROOM, display_width, wrap_lines
+from bot.parse.tokenizer import tokenize_line
+from bot.rendering.plain_text import list_buttons, render_plain_form, render_plain_reply, render_plain_text
+from bot.rendering.text_width import CONTENT_WIDTH, display_width, wrap_lines
 
-AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
+INSTANT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 ENGLISH = UserLocale("en", "UTC")
 FRENCH = UserLocale("fr", "Europe/Paris")
 
 
-def shown(*blocks: Block, reader: UserLocale = ENGLISH) -> str:
-    return render_plain_text(blocks, reader)
+def render(*blocks: Block, locale: UserLocale = ENGLISH) -> str:
+    return render_plain_text(blocks, locale)
 
 
 MESSAGE = (
     Heading(Text("{poll}: {question}", poll=Code("P-1"), question="Adopt\nthe draft?")),
-    Paragraph(Text("Open until {at}.\nVote with {vote}.", at=AT, vote=Code("/poll vote P-1"))),
-    FieldList(((Text("Method"), Text("consent")), (Text("Asked by"), verbatim("Ana\n of Oslo")))),
+    Paragraph(Text("Open until {at}.\nVote with {vote}.", at=INSTANT, vote=Code("/poll vote P-1"))),
+    FieldList(((Text("Method"), Text("consent")), (Text("Asked by"), verbatim_text("Ana\n of Oslo")))),
     ButtonRow((Button(Text("Agree"), "poll vote"), Button(Text("Object"), "poll vote"))),
     Paragraph(Text("That is all.")),
     ButtonRow((Button(Text("Show"), "poll show"),)),
 )
 
 
-def test_a_message() -> None:
-    assert shown(*MESSAGE) == (
+def test_message_is_rendered_with_numbered_buttons() -> None:
+    assert render(*MESSAGE) == (
         "P-1: Adopt the draft?\n"
         "Open until Tuesday 1 December 2026, 14:00 UTC.\nVote with /poll vote P-1.\n"
         "Method: consent\n"
@@ -48,45 +48,45 @@ def test_a_message() -> None:
     )
 
 
-def test_buttons_are_numbered_on_from_those_shown_before() -> None:
-    assert render_plain_text(MESSAGE, ENGLISH, number_from=9).endswith("[11] Show")
+def test_button_numbering_can_start_at_an_offset() -> None:
+    assert render_plain_text(MESSAGE, ENGLISH, first_number=9).endswith("[11] Show")
     assert [button.path for button in list_buttons(MESSAGE)] == ["poll vote", "poll vote", "poll show"]
 
 
-def test_where_nobody_can_press_there_are_no_buttons() -> None:
+def test_buttons_can_be_omitted() -> None:
     without = render_plain_text(MESSAGE, ENGLISH, buttons=False)
     assert without == render_plain_text(
         [block for block in MESSAGE if not isinstance(block, ButtonRow)], ENGLISH
     )
 
 
-def test_many_buttons_take_several_lines() -> None:
-    lines = shown(ButtonRow(tuple(Button(Text("Option {n}", n=n), "poll vote") for n in range(1, 13)))).split(
-        "\n"
-    )
+def test_many_buttons_are_wrapped() -> None:
+    lines = render(
+        ButtonRow(tuple(Button(Text("Option {n}", n=n), "poll vote") for n in range(1, 13)))
+    ).split("\n")
     assert len(lines) == 3
-    assert max(map(len, lines)) <= ROOM
+    assert max(map(len, lines)) <= CONTENT_WIDTH
 
 
-def test_french_has_its_blank_before_a_colon() -> None:
-    assert shown(FieldList(((verbatim("a"), verbatim("b")),)), reader=FRENCH) == "a\u00a0: b"
+def test_french_has_a_space_before_a_colon() -> None:
+    assert render(FieldList(((verbatim_text("a"), verbatim_text("b")),)), locale=FRENCH) == "a\u00a0: b"
 
 
-def test_a_table_breaks_between_words_and_never_in_a_command() -> None:
+def test_table_wraps_at_words_but_not_inside_commands() -> None:
     command = Code('/objection answer O-1 "Because we said so"')
     table = Table(
         (Text("Name"), Text("Stakeholder group"), Text("What to do")),
         (
             (
-                verbatim("Ana María\nde la Concepción"),
-                verbatim("civil society"),
+                verbatim_text("Ana María\nde la Concepción"),
+                verbatim_text("civil society"),
                 Text("Answer with {answer} before it is too late for all of us", answer=command),
             ),
-            (verbatim("田中" * 16), verbatim("technical community"), verbatim("x" * 40)),
-            (verbatim("Ben"), verbatim(""), Text("nothing")),
+            (verbatim_text("田中" * 16), verbatim_text("technical community"), verbatim_text("x" * 40)),
+            (verbatim_text("Ben"), verbatim_text(""), Text("nothing")),
         ),
     )
-    assert shown(table).split("\n") == [
+    assert render(table).split("\n") == [
         "Name                       Stakeholder group    What to do",
         "-------------------------  -------------------  --------------------------",
         "Ana María de la            civil society        Answer with",
@@ -104,15 +104,17 @@ CELL = st.text(st.characters(exclude_categories=["Cs", "Cc", "Cf", "Zl", "Zp", "
 
 
 @given(st.integers(1, 5).flatmap(lambda n: st.lists(st.tuples(*[CELL] * n), min_size=1, max_size=4)))
-def test_a_table_loses_no_letter(rows: list[tuple[str, ...]]) -> None:
-    table = Table(tuple(map(verbatim, rows[0])), tuple(tuple(map(verbatim, row)) for row in rows[1:]))
+def test_table_preserves_every_character(rows: list[tuple[str, ...]]) -> None:
+    table = Table(
+        tuple(map(verbatim_text, rows[0])), tuple(tuple(map(verbatim_text, row)) for row in rows[1:])
+    )
     # Hyphens are ignored because the line under the header consists of them.
-    kept = [character for character in shown(table) if character not in "\n -\u2068\u2069"]
+    kept = [character for character in render(table) if character not in "\n -\u2068\u2069"]
     expected = [character for row in rows for cell in row for character in cell if character not in " -"]
     assert sorted(kept) == sorted(expected)
 
 
-def test_columns() -> None:
+def test_display_width_counts_terminal_columns() -> None:
     assert [
         display_width(text) for text in ("", "abc", "é", "e\u0301", "田中", "ｱ", "\u2068سلام\u2069", "👍")
     ] == [
@@ -136,11 +138,11 @@ def test_an_emoji_sequence_takes_two_columns_and_is_never_split(emoji: str) -> N
 # Replies and forms
 
 
-def refusal(text: LazyText, *faults: FieldError) -> Reply:
-    return Reply((Paragraph(text),), ErrorCode.MALFORMED, faults)
+def make_error_reply(text: LazyText, *errors: FieldError) -> Reply:
+    return Reply((Paragraph(text),), ErrorCode.MALFORMED, errors)
 
 
-FAULT = FieldError("closes", Text("This moment is over."))
+FIELD_ERROR = FieldError("closes", Text("This moment is over."))
 
 
 @pytest.mark.parametrize(
@@ -148,18 +150,20 @@ FAULT = FieldError("closes", Text("This moment is over."))
     [
         (Reply((Paragraph(Text("Done.")),)), "Done."),
         (
-            refusal(Text("Two faults."), FAULT, FieldError("", Text("Too long."))),
+            make_error_reply(Text("Two faults."), FIELD_ERROR, FieldError("", Text("Too long."))),
             "Two faults.\n\ncloses: This moment is over.\nToo long.",
         ),
-        (refusal(FAULT.text, FAULT), "This moment is over."),
+        (make_error_reply(FIELD_ERROR.text, FIELD_ERROR), "This moment is over."),
         (
-            refusal(Text("Mend {all}.", all=join_and(Text("{f}", f=FAULT.text), 3)), FAULT),
+            make_error_reply(
+                Text("Mend {all}.", all=join_and(Text("{f}", f=FIELD_ERROR.text), 3)), FIELD_ERROR
+            ),
             "Mend This moment is over. and 3.",
         ),
-        (Reply((), ErrorCode.MALFORMED, (FAULT,)), "closes: This moment is over."),
+        (Reply((), ErrorCode.MALFORMED, (FIELD_ERROR,)), "closes: This moment is over."),
     ],
 )
-def test_an_answer_tells_each_fault_once(reply: Reply, text: str) -> None:
+def test_reply_shows_each_error_once(reply: Reply, text: str) -> None:
     assert render_plain_reply(reply, ENGLISH) == text
 
 
@@ -167,29 +171,33 @@ FORM = Form(
     "poll open",
     Text("New poll"),
     (
-        FormField("question", Text("Question"), FieldType.LONG, required=True, hint=Text("In a few words.")),
+        FormField(
+            "question", Text("Question"), FieldType.LONG_TEXT, required=True, hint=Text("In a few words.")
+        ),
         FormField(
             "method",
             Text("Method"),
-            FieldType.MENU,
+            FieldType.SELECT,
             value="votes",
             choices=(Suggestion("vote", Text("yes or no")), Suggestion("consent", Text("consent"))),
-            fault=Text("There is no such method."),
+            error=Text("There is no such method."),
         ),
-        FormField("closes", Text("Closes"), FieldType.DATE, value='in "7" days'),
-        FormField("text", Text("{name}", name=Code("text")), FieldType.LONG, hint=Text("a text to adopt")),
-        FormField("+secret+binding", Text("Options"), FieldType.TICKS, value="secret"),
+        FormField("closes", Text("Closes"), FieldType.DATETIME, value='in "7" days'),
+        FormField(
+            "text", Text("{name}", name=Code("text")), FieldType.LONG_TEXT, hint=Text("a text to adopt")
+        ),
+        FormField("+secret+binding", Text("Options"), FieldType.CHECKBOXES, value="secret"),
     ),
     "draft",
-    faults=(
+    field_errors=(
         FieldError("method", Text("There is no such method.")),
         FieldError("group", Text("Which group?")),
     ),
 )
 
 
-def test_a_form_says_what_is_missing_and_what_to_type() -> None:
-    assert plain_form(FORM, ENGLISH) == (
+def test_form_lists_missing_fields_and_command_line() -> None:
+    assert render_plain_form(FORM, ENGLISH) == (
         "New poll\n\n"
         "group: Which group?\n\n"
         "Please give:\n"
@@ -204,12 +212,14 @@ def test_a_form_says_what_is_missing_and_what_to_type() -> None:
     )
 
 
-def test_a_form_with_nothing_left_to_ask_shows_what_was_given() -> None:
-    assert "closes: Closes" in plain_form(replace(FORM, fields=FORM.fields[2:3], faults=()), ENGLISH)
+def test_complete_form_lists_its_fields() -> None:
+    assert "closes: Closes" in render_plain_form(
+        replace(FORM, fields=FORM.fields[2:3], field_errors=()), ENGLISH
+    )
 
 
-def test_the_line_of_a_form_is_read_back_as_it_was() -> None:
-    tokens = tokenize(plain_form(FORM, ENGLISH).split("\n")[-1])
+def test_form_command_line_round_trips() -> None:
+    tokens = tokenize_line(render_plain_form(FORM, ENGLISH).split("\n")[-1])
     arguments = {token.name: token.value for token in tokens if token.name}
     assert arguments == {
         "question": "…",

@@ -49,7 +49,7 @@ from bot.i18n import (
     TextArg,
     TextList,
     TimezoneCity,
-    verbatim,
+    verbatim_text,
 )
 from bot.models.interactions import Reply
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
@@ -58,7 +58,7 @@ from tests.support.strategies import CHARACTERS
 TEXT = st.text(CHARACTERS, max_size=20)
 NAMES = st.text("abcn_", min_size=1, max_size=4) | st.just("self") | st.just("source")
 OFFSETS = st.integers(-14 * 60, 14 * 60).map(lambda minutes: timezone(timedelta(minutes=minutes)))
-MOMENTS = st.datetimes(timezones=OFFSETS)
+DATETIMES = st.datetimes(timezones=OFFSETS)
 CARD = MessageRef(ChannelRef("discord", "1", "2"), "3+4")
 PLAIN_ARGS: st.SearchStrategy[TextArg] = st.one_of(
     TEXT,
@@ -66,17 +66,17 @@ PLAIN_ARGS: st.SearchStrategy[TextArg] = st.one_of(
     st.characters(categories=["Cs", "Cc"]),
     st.integers(),
     st.fractions(),
-    MOMENTS,
+    DATETIMES,
     st.timedeltas(),
-    *(MOMENTS.map(kind) for kind in (RelativeTime, ShortDateTime, DueDate, ShortDay, LongDate)),
-    MOMENTS.map(Deadline),
+    *(DATETIMES.map(kind) for kind in (RelativeTime, ShortDateTime, DueDate, ShortDay, LongDate)),
+    DATETIMES.map(Deadline),
     st.builds(AccountRef, TEXT, TEXT, TEXT),
     st.builds(ChannelRef, TEXT, TEXT, TEXT, TEXT),
     TEXT.map(Code),
 )
 
 
-def texts(args: st.SearchStrategy[TextArg]) -> st.SearchStrategy[LazyText]:
+def messages(args: st.SearchStrategy[TextArg]) -> st.SearchStrategy[LazyText]:
     named = st.dictionaries(NAMES, args, max_size=3)
     counted = named.map(lambda args: {name: arg for name, arg in args.items() if name != "n"})
     return st.one_of(
@@ -94,7 +94,7 @@ def texts(args: st.SearchStrategy[TextArg]) -> st.SearchStrategy[LazyText]:
 ARGS: st.SearchStrategy[TextArg] = st.recursive(
     PLAIN_ARGS,
     lambda args: st.one_of(
-        texts(args),
+        messages(args),
         args.map(Bold),
         args.map(Quoted),
         args.map(lambda arg: Link(arg, CARD)),
@@ -102,48 +102,51 @@ ARGS: st.SearchStrategy[TextArg] = st.recursive(
     ),
     max_leaves=6,
 )
-WORDS = texts(ARGS)
+MESSAGES = messages(ARGS)
 
 
-def tuples(of: st.SearchStrategy[object]) -> st.SearchStrategy[tuple[object, ...]]:
-    return st.lists(of, max_size=3).map(tuple)
+def tuples(elements: st.SearchStrategy[object]) -> st.SearchStrategy[tuple[object, ...]]:
+    return st.lists(elements, max_size=3).map(tuple)
 
 
-PRESSED = st.builds(
-    Button, WORDS, TEXT, tuples(st.tuples(TEXT, TEXT)), st.sampled_from(ButtonStyle), st.none() | WORDS
+BUTTONS = st.builds(
+    Button, MESSAGES, TEXT, tuples(st.tuples(TEXT, TEXT)), st.sampled_from(ButtonStyle), st.none() | MESSAGES
 )
-OFFERED = st.builds(SelectOption, WORDS, TEXT, st.none() | WORDS)
+OPTIONS = st.builds(SelectOption, MESSAGES, TEXT, st.none() | MESSAGES)
 PLAIN_BLOCKS: st.SearchStrategy[Block] = st.one_of(
-    st.builds(Heading, WORDS),
-    st.builds(Paragraph, WORDS),
-    st.builds(Footnote, WORDS, TEXT),
-    st.builds(StatusLine, WORDS, WORDS),
-    st.builds(FieldList, tuples(st.tuples(WORDS, WORDS))),
-    st.builds(Breakdown, tuples(WORDS), tuples(st.tuples(WORDS, tuples(st.integers())))),
-    st.builds(Table, tuples(WORDS), tuples(tuples(WORDS))),
-    st.builds(Quote, WORDS, st.none() | WORDS),
+    st.builds(Heading, MESSAGES),
+    st.builds(Paragraph, MESSAGES),
+    st.builds(Footnote, MESSAGES, TEXT),
+    st.builds(StatusLine, MESSAGES, MESSAGES),
+    st.builds(FieldList, tuples(st.tuples(MESSAGES, MESSAGES))),
+    st.builds(Breakdown, tuples(MESSAGES), tuples(st.tuples(MESSAGES, tuples(st.integers())))),
+    st.builds(Table, tuples(MESSAGES), tuples(tuples(MESSAGES))),
+    st.builds(Quote, MESSAGES, st.none() | MESSAGES),
     st.builds(Divider),
-    st.builds(ListItem, TEXT, WORDS, WORDS, MOMENTS),
-    st.builds(ButtonRow, tuples(PRESSED)),
-    st.builds(Select, WORDS, TEXT, tuples(st.tuples(TEXT, TEXT)), TEXT, tuples(OFFERED), st.integers()),
+    st.builds(ListItem, TEXT, MESSAGES, MESSAGES, DATETIMES),
+    st.builds(ButtonRow, tuples(BUTTONS)),
+    st.builds(Select, MESSAGES, TEXT, tuples(st.tuples(TEXT, TEXT)), TEXT, tuples(OPTIONS), st.integers()),
 )
-BLOCKS = PLAIN_BLOCKS | st.builds(Expandable, PRESSED, tuples(PLAIN_BLOCKS))
+BLOCKS = PLAIN_BLOCKS | st.builds(Expandable, BUTTONS, tuples(PLAIN_BLOCKS))
 REPLIES = st.builds(
-    Reply, tuples(BLOCKS), st.none() | st.sampled_from(ErrorCode), tuples(st.builds(FieldError, TEXT, WORDS))
+    Reply,
+    tuples(BLOCKS),
+    st.none() | st.sampled_from(ErrorCode),
+    tuples(st.builds(FieldError, TEXT, MESSAGES)),
 )
 
 
-def kinds(value: object) -> object:
+def describe_types(value: object) -> object:
     """Return the nested types of a value, because equality does not distinguish 1 from True."""
     if isinstance(value, tuple | list):
-        return [kinds(item) for item in value]
+        return [describe_types(item) for item in value]
     if isinstance(value, Text | Plural):
-        return type(value), {name: kinds(arg) for name, arg in value.args.items()}
+        return type(value), {name: describe_types(arg) for name, arg in value.args.items()}
     slots = getattr(value, "__slots__", ()) if type(value).__module__.startswith("bot.") else ()
-    return type(value), [kinds(getattr(value, slot)) for slot in slots]
+    return type(value), [describe_types(getattr(value, slot)) for slot in slots]
 
 
-def test_every_kind_of_block_and_argument_is_tried() -> None:
+def test_strategies_cover_every_block_and_argument_type() -> None:
     """A new member of either union must be added to the strategies above."""
     blocks = (
         Heading,
@@ -190,24 +193,24 @@ def test_every_kind_of_block_and_argument_is_tried() -> None:
 
 @settings(max_examples=20)
 @given(REPLIES)
-def test_a_reply_comes_back_exactly(reply: Reply) -> None:
+def test_reply_round_trips(reply: Reply) -> None:
     serialized = serialize_reply(reply)
     restored = deserialize_reply(serialized)
     assert restored == reply
     assert serialize_reply(restored) == serialized
-    assert kinds(restored.blocks) == kinds(reply.blocks)
+    assert describe_types(restored.blocks) == describe_types(reply.blocks)
     assert serialized.isascii()
 
 
-def test_an_accepted_answer_is_short() -> None:
+def test_simple_reply_is_serialized_compactly() -> None:
     reply = Reply((Paragraph(Text("Voted {choice} on {poll}.", choice="yes", poll=Code("P-1"))),))
     text = '["t","Voted {choice} on {poll}.",{"choice":"yes","poll":["c","P-1"]}]'
     assert serialize_reply(reply) == f'[["",["p",{text}]],null,[""]]'
 
 
 @pytest.mark.parametrize("name", ["self", "source", "n", "args", "one"])
-def test_an_argument_may_have_any_name(name: str) -> None:
-    reply = Reply((Paragraph(Text("{" + name + "}", **{name: verbatim("x")})),))
+def test_argument_can_have_any_name(name: str) -> None:
+    reply = Reply((Paragraph(Text("{" + name + "}", **{name: verbatim_text("x")})),))
     assert deserialize_reply(serialize_reply(reply)) == reply
 
 
@@ -228,6 +231,6 @@ def test_an_argument_may_have_any_name(name: str) -> None:
         '[["",["p",["t","{a}",{"a":["moment","noon"]}]]],null,[""]]',
     ],
 )
-def test_what_was_not_packed_here_is_refused(serialized: str) -> None:
+def test_malformed_json_is_rejected(serialized: str) -> None:
     with pytest.raises(ValueError):
         deserialize_reply(serialized)

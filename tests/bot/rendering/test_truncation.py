@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.i18n import Code, LazyText, Plural, Text, join_or, verbatim
+from bot.i18n import Code, LazyText, Plural, Text, join_or, verbatim_text
 from bot.models.interactions import UserLocale
 from bot.rendering.truncation import format_one_line
 from tests.support.strategies import CHARACTERS
@@ -14,18 +14,18 @@ from tests.support.strategies import CHARACTERS
 LONG = "Shall we adopt the second draft, with the changes of yesterday, as it stands?"
 
 
-def title(text: str | LazyText) -> Text:
+def make_label(text: str | LazyText) -> Text:
     return Text("{poll}: {text} ({state})", poll=Code("P-12"), text=text, state=Text("open"))
 
 
 @pytest.mark.parametrize(
     ("message", "line"),
     [
-        (title("Tea?"), "P-12: Tea? (open)"),
-        (title(LONG), "P-12: Shall we adopt the second draft, wit… (open)"),
-        (title(verbatim(LONG)), "P-12: Shall we adopt the second draft, wit… (open)"),
-        (title("two\nlines"), "P-12: two lines (open)"),
-        (verbatim("x" * 60), "x" * 49 + "…"),
+        (make_label("Tea?"), "P-12: Tea? (open)"),
+        (make_label(LONG), "P-12: Shall we adopt the second draft, wit… (open)"),
+        (make_label(verbatim_text(LONG)), "P-12: Shall we adopt the second draft, wit… (open)"),
+        (make_label("two\nlines"), "P-12: two lines (open)"),
+        (verbatim_text("x" * 60), "x" * 49 + "…"),
         (
             Text("{who} and somebody with a very long name of office: {a}", who="Ana", a="Ben"),
             "Ana and somebody",
@@ -36,13 +36,13 @@ def title(text: str | LazyText) -> Text:
         ),
     ],
 )
-def test_what_is_cut(message: LazyText, line: str) -> None:
+def test_longest_user_text_is_truncated_first(message: LazyText, line: str) -> None:
     assert format_one_line(message, UserLocale("en"), 50).startswith(line)
 
 
 @given(text=st.text(CHARACTERS, max_size=200), max_length=st.integers(1, 120))
-def test_it_always_fits(text: str, max_length: int) -> None:
-    assert len(format_one_line(title(text), UserLocale("fr"), max_length)) <= max_length
+def test_line_never_exceeds_max_length(text: str, max_length: int) -> None:
+    assert len(format_one_line(make_label(text), UserLocale("fr"), max_length)) <= max_length
 
 
 def test_truncation_keeps_a_list_of_alternatives() -> None:

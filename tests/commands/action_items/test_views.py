@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from tests.support.expected_views import as_in_book
+from tests.support.expected_views import assert_matches_view
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with
+from tests.support.snapshot import cached_setup
 
 REPORT, ROOM, SUMMARY = (
     "Send the report to the regulator",
@@ -14,31 +14,31 @@ REPORT, ROOM, SUMMARY = (
 )
 
 
-@played_once
-async def three(world: World) -> list[Actor]:
+@cached_setup
+async def add_three_items(world: World) -> list[Actor]:
     """Add three members with one action item each, of which the first is overdue."""
-    actors = await seated(world, Ana=GOVERNMENT, Ben=PRIVATE, Chloé=CIVIL)
+    actors = await create_group_with(world, Ana=GOVERNMENT, Ben=PRIVATE, Chloé=CIVIL)
     ana = actors[0]
-    assert (await ana.says(f'/action add "{ROOM}" who:@Ben due:"2 december"')).ok
-    assert (await ana.says(f'/action add "{REPORT}" who:@Chloé due:"4 december"')).ok
-    assert (await ana.says(f'/action add "{SUMMARY}" who:@Ana due:"8 december"')).ok
-    await world.passes(days=2)
+    assert (await ana.send(f'/action add "{ROOM}" who:@Ben due:"2 december"')).ok
+    assert (await ana.send(f'/action add "{REPORT}" who:@Chloé due:"4 december"')).ok
+    assert (await ana.send(f'/action add "{SUMMARY}" who:@Ana due:"8 december"')).ok
+    await world.advance(days=2)
     return actors
 
 
-async def test_the_pinned_card(world: World) -> None:
-    people = await three(world)
+async def test_pinned_card_matches_expected_view_and_is_silent(world: World) -> None:
+    people = await add_three_items(world)
     ana = people[0]
-    await ana.says('/poll "Adopt it?" closes:"in 1 hour"')
+    await ana.send('/poll "Adopt it?" closes:"in 1 hour"')
     for actor in people:
-        await actor.presses("Yes", on="P-1")
-    await world.passes(hours=2)
-    await ana.says('/rota create "facilitator" "every day" pool:"private sector"')
-    await world.passes(days=1)
-    await ana.says('/poll "Send it?" closes:"8 december 12:00"')
-    shown = world.card("Vote now")
+        await actor.click("Yes", on="P-1")
+    await world.advance(hours=2)
+    await ana.send('/rota create "facilitator" "every day" pool:"private sector"')
+    await world.advance(days=1)
+    await ana.send('/poll "Send it?" closes:"8 december 12:00"')
+    shown = world.get_message("Vote now")
     assert (shown.is_silent, shown.is_pinned) == (True, True)
-    as_in_book(
+    assert_matches_view(
         "page",
         shown,
         group="Tea",
@@ -58,14 +58,14 @@ async def test_the_pinned_card(world: World) -> None:
     )
 
 
-async def test_one_action(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says("/action show A-1")
-    as_in_book("action-one", world.answer, text2=ROOM, who2="Ben", late="Wed 2 Dec")
+async def test_item_details_match_expected_view(world: World) -> None:
+    ana, *_ = await add_three_items(world)
+    await ana.send("/action show A-1")
+    assert_matches_view("action-one", world.last_response, text2=ROOM, who2="Ben", late="Wed 2 Dec")
 
 
-async def test_the_window(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says("/inbox")
-    await ana.presses("Add action")
-    as_in_book("new-action", world.answer)
+async def test_new_item_form_matches_expected_view(world: World) -> None:
+    ana, *_ = await add_three_items(world)
+    await ana.send("/inbox")
+    await ana.click("Add action")
+    assert_matches_view("new-action", world.last_response)

@@ -8,182 +8,182 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.errors import ErrorCode
-from tests.support.harness import Actor, Heard, World
-from tests.support.scenarios.poll_group import facts, four
+from tests.support.harness import Actor, InteractionResult, World
+from tests.support.scenarios.poll_group import create_group_of_four, list_audit_facts
 
 
-def digests(response: Heard, name: str = "ana") -> list[str]:
-    return [text for text in response.told(name) if "Your week in" in text]
+def list_digests(response: InteractionResult, name: str = "ana") -> list[str]:
+    return [text for text in response.list_dms(name) if "Your week in" in text]
 
 
-def at(zone: str, *moment: int) -> datetime:
-    year, month, day, hour, minute = moment
-    return datetime(year, month, day, hour, minute, tzinfo=ZoneInfo(zone)).astimezone(UTC)
+def local_to_utc(timezone: str, *date_parts: int) -> datetime:
+    year, month, day, hour, minute = date_parts
+    return datetime(year, month, day, hour, minute, tzinfo=ZoneInfo(timezone)).astimezone(UTC)
 
 
-async def ask(actor: Actor, question: str, closes: str) -> None:
-    response = await actor.says(f'/poll open "{question}" closes:"{closes}"')
+async def open_weekly_poll(actor: Actor, question: str, closes: str) -> None:
+    response = await actor.send(f'/poll open "{question}" closes:"{closes}"')
     assert response.ok, response.text
 
 
-async def test_it_comes_on_monday_at_nine_and_only_with_news(world: World) -> None:
-    ana, *_ = await four(world)  # It is Tuesday 1 December, and Ana is the coordinator.
-    quiet = await world.passes_until(at("UTC", 2026, 12, 14, 8, 0))
-    assert not digests(quiet, "ana")
-    await ask(ana, "Tea?", "in 10 days")
-    assert not digests(await world.passes(minutes=59))
-    reply = await world.passes(minutes=1)
-    assert len(digests(reply, "ana")) == 1
-    assert not digests(reply, "ben"), "he does not coordinate"
-    response = await world.passes_until(at("UTC", 2026, 12, 28, 9, 0))
-    assert [("Tea? Closes" in text, "Tea? No result." in text) for text in digests(response)] == [
+async def test_digest_is_sent_on_monday_at_nine_only_if_there_is_activity(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)  # It is Tuesday 1 December, and Ana is the coordinator.
+    quiet = await world.advance_to(local_to_utc("UTC", 2026, 12, 14, 8, 0))
+    assert not list_digests(quiet, "ana")
+    await open_weekly_poll(ana, "Tea?", "in 10 days")
+    assert not list_digests(await world.advance(minutes=59))
+    reply = await world.advance(minutes=1)
+    assert len(list_digests(reply, "ana")) == 1
+    assert not list_digests(reply, "ben"), "he does not coordinate"
+    response = await world.advance_to(local_to_utc("UTC", 2026, 12, 28, 9, 0))
+    assert [("Tea? Closes" in text, "Tea? No result." in text) for text in list_digests(response)] == [
         (True, False),
         (False, True),
     ]
-    assert not digests(await world.passes(days=30)), "what was told is not told again"
+    assert not list_digests(await world.advance(days=30)), "what was told is not told again"
 
 
-async def test_the_first_one_tells_what_was_decided_at_the_moment_of_founding(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/group create "New"', "#new")
-    await ana.says('/poll "Tea?"', "#new")
+async def test_first_digest_includes_decisions_made_at_group_creation(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/group create "New"', "#new")
+    await ana.send('/poll "Tea?"', "#new")
     for line in ("/vote yes", "/poll close P-1"):
-        assert (await ana.says(line, "#new")).ok
-    assert ["Decided\nTea? Passed." in text for text in digests(await world.passes(days=7))] == [True]
+        assert (await ana.send(line, "#new")).ok
+    assert ["Decided\nTea? Passed." in text for text in list_digests(await world.advance(days=7))] == [True]
 
 
-async def test_what_was_missed_comes_once(world: World) -> None:
-    ana, *_ = await four(world)
-    await ask(ana, "Tea?", "in 60 days")
-    world.stage.clock.move(timedelta(days=30))
-    response = await world.restarts()
-    assert len(digests(response) or digests(await world.passes(minutes=1))) == 1
+async def test_digests_missed_during_downtime_are_sent_as_one(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await open_weekly_poll(ana, "Tea?", "in 60 days")
+    world.simulation.clock.advance(timedelta(days=30))
+    response = await world.restart()
+    assert len(list_digests(response) or list_digests(await world.advance(minutes=1))) == 1
 
 
-async def test_the_hour_stays_when_clocks_change(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says("/group set zone:Europe/Paris")
-    await ana.says('/digest schedule "every monday 9:00"')
+async def test_digest_keeps_its_local_time_across_daylight_saving(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send("/group set zone:Europe/Paris")
+    await ana.send('/digest schedule "every monday 9:00"')
     for monday in ((2027, 3, 22), (2027, 3, 29), (2027, 10, 25), (2027, 11, 1)):
-        nine = at("Europe/Paris", *monday, 9, 0)
-        await world.passes_until(nine - timedelta(hours=2))
-        await ask(ana, f"Before {nine:%d %B}?", "in 3 days")
-        assert not digests(await world.passes_until(nine - timedelta(minutes=1)))
-        assert len(digests(await world.passes(minutes=1))) == 1
+        nine = local_to_utc("Europe/Paris", *monday, 9, 0)
+        await world.advance_to(nine - timedelta(hours=2))
+        await open_weekly_poll(ana, f"Before {nine:%d %B}?", "in 3 days")
+        assert not list_digests(await world.advance_to(nine - timedelta(minutes=1)))
+        assert len(list_digests(await world.advance(minutes=1))) == 1
 
 
-async def test_more_than_three_are_counted_and_shown_on_pages(world: World) -> None:
-    ana, ben, *_ = await four(world)
+async def test_more_than_three_entries_are_counted_and_paginated(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
     for number in range(5):
-        await ask(ana, f"Question {number}?", "in 9 days")
-    first, second = (await ben.says("/digest now")).text, (await ben.says("/digest now page:1")).text
+        await open_weekly_poll(ana, f"Question {number}?", "in 9 days")
+    first, second = (await ben.send("/digest now")).text, (await ben.send("/digest now page:1")).text
     assert "Question 2?" in first
     assert "and 2 more" in first
     assert "Question 3?" not in first
     assert "Question 4?" in second
 
 
-async def test_coordinators_hear_what_needs_care(world: World) -> None:
-    ana, ben, *_ = await four(world)
+async def test_digest_warns_of_a_stakeholder_group_that_does_not_vote(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
     for number in range(3):
-        await ask(ana, f"Question {number}?", "in 1 day")
-        await ben.says(f"/poll vote P-{number + 1} yes")
-        await world.passes(days=1)
-    await ask(ana, "Who comes?", "in 1 day")
-    await world.passes(days=1)
-    digest = (await ana.says("/digest now")).text
+        await open_weekly_poll(ana, f"Question {number}?", "in 1 day")
+        await ben.send(f"/poll vote P-{number + 1} yes")
+        await world.advance(days=1)
+    await open_weekly_poll(ana, "Who comes?", "in 1 day")
+    await world.advance(days=1)
+    digest = (await ana.send("/digest now")).text
     assert "Private sector has not voted in the last 3 polls." in digest
     assert digest.index("Needs care") < digest.index("Who comes? No result.")
 
 
-async def test_a_tie_decides_nothing(world: World) -> None:
-    ana, ben, *_ = await four(world)
+async def test_tie_is_listed_as_not_decided(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
     for options in ("Nairobi | Geneva", "Tea | Coffee"):
-        assert (await ana.says(f'/poll "{options}?" options:"{options}" closes:"in 2 days"')).ok
+        assert (await ana.send(f'/poll "{options}?" options:"{options}" closes:"in 2 days"')).ok
     for line in ("P-1 Nairobi", "P-2 Tea"):
-        await ana.says(f"/vote {line}")
+        await ana.send(f"/vote {line}")
     for line in ("P-1 Geneva", "P-2 Tea"):
-        await ben.says(f"/vote {line}")
-    await world.passes(days=3)
-    digest = (await ben.says("/digest now")).text
+        await ben.send(f"/vote {line}")
+    await world.advance(days=3)
+    digest = (await ben.send("/digest now")).text
     assert "Decided: Tea | Coffee? Tea." in digest
     assert "Not decided: Nairobi | Geneva? Tie." in digest
-    assert "Not decided\nNairobi | Geneva? Tie." in (await ana.says("/digest now")).text
+    assert "Not decided\nNairobi | Geneva? Tie." in (await ana.send("/digest now")).text
 
 
-async def test_a_coordinator_is_not_offered_to_ask_themselves(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/action "Translate" @ben tomorrow')
-    await ana.says('/action "Draft" @ana tomorrow')
-    await world.passes(days=10)
-    digest = (await ana.says("/digest now")).text
+async def test_digest_omits_the_coordinators_own_overdue_items(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/action "Translate" @ben tomorrow')
+    await ana.send('/action "Draft" @ana tomorrow')
+    await world.advance(days=10)
+    digest = (await ana.send("/digest now")).text
     assert "Draft" not in digest
     assert "ben is a week late: Translate\n[1] Ask ben  [2] Reassign" in digest
 
 
-async def test_another_rhythm_and_never(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ask(ana, "Tea?", "in 60 days")
-    response = await ana.says('/digest schedule "every thursday 9:00"')
+async def test_coordinator_can_reschedule_or_disable_the_digest(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await open_weekly_poll(ana, "Tea?", "in 60 days")
+    response = await ana.send('/digest schedule "every thursday 9:00"')
     assert response.text.splitlines() == [
         "Changed: the digest comes every Thursday at 09:00.",
         "Time zone: UTC. Next digest: Thu 3 Dec, 09:00.",
     ]
-    assert len(digests(await world.passes(days=2))) == 1
+    assert len(list_digests(await world.advance(days=2))) == 1
     assert (
-        "The pinned card is always up to date" in (await ana.says("/digest schedule never to:channel")).text
+        "The pinned card is always up to date" in (await ana.send("/digest schedule never to:channel")).text
     )
-    assert len(digests(await world.passes(days=7))) == 1
-    assert (await ana.says("/digest schedule never")).text == "Changed: no more digests."
-    assert not digests(await world.passes(days=7))
-    assert (await ben.says("/digest schedule never")).why is ErrorCode.NOT_ALLOWED
-    assert [fact["every"] for fact in await facts(world, "digest.scheduled")][-1] == "never"
+    assert len(list_digests(await world.advance(days=7))) == 1
+    assert (await ana.send("/digest schedule never")).text == "Changed: no more digests."
+    assert not list_digests(await world.advance(days=7))
+    assert (await ben.send("/digest schedule never")).error_code is ErrorCode.NOT_ALLOWED
+    assert [fact["every"] for fact in await list_audit_facts(world, "digest.scheduled")][-1] == "never"
 
 
 @pytest.mark.parametrize(
     "text", ["hourly", "FREQ=DAILY;BYHOUR=9,17", "whenever", "FREQ=YEARLY;BYMONTH=2;BYMONTHDAY=30"]
 )
-async def test_what_is_no_rhythm_for_it_is_refused(world: World, text: str) -> None:
-    ana, *_ = await four(world)
-    assert (await ana.says(f'/digest schedule "{text}"')).why is ErrorCode.MALFORMED
+async def test_invalid_recurrence_is_rejected(world: World, text: str) -> None:
+    ana, *_ = await create_group_of_four(world)
+    assert (await ana.send(f'/digest schedule "{text}"')).error_code is ErrorCode.MALFORMED
 
 
-async def test_a_closed_group_sends_none(world: World) -> None:
-    ana, *_ = await four(world)
-    await ask(ana, "Tea?", "in 10 days")
-    assert (await ana.says('/poll withdraw P-1 "A mistake."')).ok
-    assert (await ana.says('/group close "Done." sure:yes')).ok
-    assert not (await world.passes(days=30)).posts
+async def test_closed_group_sends_no_digest(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await open_weekly_poll(ana, "Tea?", "in 10 days")
+    assert (await ana.send('/poll withdraw P-1 "A mistake."')).ok
+    assert (await ana.send('/group close "Done." sure:yes')).ok
+    assert not (await world.advance(days=30)).posts
 
 
-async def test_a_rotation_is_offered_once(world: World) -> None:
-    ana, *_ = await four(world)
+async def test_rotation_is_suggested_only_once(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
     offered = []
     for week in range(3):
-        await ask(ana, f"Week {week}?", "in 9 days")
-        (text,) = digests(await world.passes(days=7), "ana")
+        await open_weekly_poll(ana, f"Week {week}?", "in 9 days")
+        (text,) = list_digests(await world.advance(days=7), "ana")
         offered.append("Do you want to rotate the facilitator?" in text)
     assert offered == [True, False, False]
 
 
-async def test_a_coordinator_gets_a_digest_for_each_group(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/group create "Coffee"', "#coffee")
-    await ask(ana, "Tea?", "8 december 18:00")
-    assert (await ana.says('/poll open "Beans?" closes:"8 december 18:00"', "#coffee")).ok
-    messages = (await world.passes_until(at("UTC", 2026, 12, 7, 9, 1))).told("ana")
+async def test_coordinator_gets_one_digest_per_group(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/group create "Coffee"', "#coffee")
+    await open_weekly_poll(ana, "Tea?", "8 december 18:00")
+    assert (await ana.send('/poll open "Beans?" closes:"8 december 18:00"', "#coffee")).ok
+    messages = (await world.advance_to(local_to_utc("UTC", 2026, 12, 7, 9, 1))).list_dms("ana")
     titles = [message.partition("\n")[0] for message in messages]
     assert titles == ["Your week in Tea", "Your week in Coffee", "2 things wait for you"]
 
 
-async def test_the_balance_tells_who_voted_and_spoke_in_percent(world: World) -> None:
-    ana, ben, cleo, dan = await four(world)
-    await ask(ana, "Tea?", "in 3 days")
+async def test_balance_shows_votes_and_contributions_as_percentages(world: World) -> None:
+    ana, ben, cleo, dan = await create_group_of_four(world)
+    await open_weekly_poll(ana, "Tea?", "in 3 days")
     for actor in (ana, ben, cleo):
-        await actor.says("/poll vote P-1 yes")
-    assert (await dan.says('/object P-1 "It is too late."')).ok
-    await world.passes(days=20)
-    shown = (await ana.says("/digest balance")).text
+        await actor.send("/poll vote P-1 yes")
+    assert (await dan.send('/object P-1 "It is too late."')).ok
+    await world.advance(days=20)
+    shown = (await ana.send("/digest balance")).text
     assert "last 7 days" not in shown
     rows = {line.split("  ")[0]: line.split()[-4:] for line in shown.splitlines() if "%" in line}
     assert rows["government"] == ["50", "%", "0", "%"]

@@ -11,16 +11,16 @@ from bot.models.interactions import Reply, RequestSource
 from storage.polls import ballots, polls
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import four
+from tests.support.scenarios.poll_group import create_group_of_four
 
-HEADING, PARTS = "P-1", ("P-1.1", "P-1.2", "P-1.3")
+HEADING, ITEMS = "P-1", ("P-1.1", "P-1.2", "P-1.3")
 MEANINGS = ("Keep the data secret", "Publish the data")
 FRENCH = ("Garder", "Publier", "-")
 Texts = dict[tuple[str, str], str]
 """Texts by poll and language. The original text has an empty language."""
 
 
-def meaning(text: str) -> str:
+def fix_spelling(text: str) -> str:
     return text.replace("teh", "the")
 
 
@@ -29,7 +29,7 @@ class Vote:
     """A vote, and the texts that the voter had read."""
 
     choice: str
-    read: Texts
+    seen_texts: Texts
     is_undisturbed: bool
     """Whether it was cast on the latest texts, with only spelling fixes or new translations since."""
 
@@ -39,19 +39,19 @@ class Model:
     """The expected state of the poll."""
 
     texts: Texts = field(default_factory=dict)
-    cancelled: set[str] = field(default_factory=set)
+    canceled: set[str] = field(default_factory=set)
     votes: dict[tuple[str, str], Vote] = field(default_factory=dict)
     """Votes by voter and item."""
 
-    def before(self, voter: str, part: str, texts: Texts | None = None) -> Texts:
+    def get_visible_texts(self, voter: str, item: str, texts: Texts | None = None) -> Texts:
         """Return the texts that a voter reads to vote on an item. Ben reads French."""
         return {
             (poll, language): text
             for (poll, language), text in (texts or self.texts).items()
-            if poll in (HEADING, part) and (not language or voter == "ben")
+            if poll in (HEADING, item) and (not language or voter == "ben")
         }
 
-    def change(self, poll: str, language: str, text: str, *, is_spelling: bool = False) -> None:
+    def update_text(self, poll: str, language: str, text: str, *, is_spelling: bool = False) -> None:
         previous = self.texts.pop((poll, language), None)
         if text != "-":
             self.texts[poll, language] = text
@@ -65,10 +65,13 @@ class Model:
 
     def may_count(self, vote: Vote) -> bool:
         """Return whether everything that the voter read still has the same meaning."""
-        return all(meaning(self.texts.get(key, "")) == meaning(text) for key, text in vote.read.items())
+        return all(
+            fix_spelling(self.texts.get(key, "")) == fix_spelling(text)
+            for key, text in vote.seen_texts.items()
+        )
 
-    def must_count(self, voter: str, part: str, vote: Vote) -> bool:
-        return vote.is_undisturbed or vote.read == self.before(voter, part)
+    def must_count(self, voter: str, item: str, vote: Vote) -> bool:
+        return vote.is_undisturbed or vote.seen_texts == self.get_visible_texts(voter, item)
 
 
 @dataclass
@@ -77,98 +80,104 @@ class Button:
 
     values: dict[str, str]
     texts: Texts
-    parts: set[str]
+    items: set[str]
 
 
 @pytest.mark.parametrize("seed", range(3))
-async def test_a_vote_counts_for_what_was_read_and_for_nothing_else(world: World, seed: int) -> None:
-    rng, people = Random(seed), await four(world)
+async def test_vote_counts_only_for_the_text_that_the_voter_read(world: World, seed: int) -> None:
+    rng, people = Random(seed), await create_group_of_four(world)
     ana, ben, cleo, _ = people
-    world.stage.looks = False
-    await ben.says("/settings français")
-    assert (await ana.says(f'/poll "{MEANINGS[0]}" parts:"{"|".join([MEANINGS[0]] * 3)}"')).ok
-    model = Model({(poll, ""): MEANINGS[0] for poll in (HEADING, *PARTS)})
+    world.simulation.checks_limits = False
+    await ben.send("/settings français")
+    assert (await ana.send(f'/poll "{MEANINGS[0]}" parts:"{"|".join([MEANINGS[0]] * 3)}"')).ok
+    model = Model({(poll, ""): MEANINGS[0] for poll in (HEADING, *ITEMS)})
     buttons: list[Button] = []
     for _ in range(70):
-        buttons.append(await shown(world, model))
-        poll, voter = rng.choice((HEADING, *PARTS)), rng.choice((ben, ben, cleo))
-        is_open = model.cancelled.isdisjoint((HEADING, poll))
+        buttons.append(await get_current_button(world, model))
+        poll, voter = rng.choice((HEADING, *ITEMS)), rng.choice((ben, ben, cleo))
+        is_open = model.canceled.isdisjoint((HEADING, poll))
         match rng.choice(("vote", "vote", "press", "edit", "correct", "translate", "translate", "cancel")):
             case "vote":
-                choice, items = rng.choice(("yes", "no")), {poll} if poll in PARTS else {*PARTS}
+                choice, items = rng.choice(("yes", "no")), {poll} if poll in ITEMS else {*ITEMS}
                 line = f"/vote {poll} {choice}"
                 if poll == HEADING:
-                    items -= model.cancelled
+                    items -= model.canceled
                     line += " " + ", ".join(item[-1] for item in sorted(items))
-                assert (await voter.says(line)).ok == is_open
+                assert (await voter.send(line)).ok == is_open
                 for item in items if is_open else ():
-                    model.votes[voter.name, item] = Vote(choice, model.before(voter.name, item), True)
+                    model.votes[voter.name, item] = Vote(
+                        choice, model.get_visible_texts(voter.name, item), True
+                    )
             case "press":
-                await press(world, model, voter, rng.choice(buttons[-4:]))
+                await click_button(world, model, voter, rng.choice(buttons[-4:]))
             case "edit":
                 text = rng.choice(MEANINGS)
-                if (await ana.says(f'/poll {poll} edit "{text}"')).ok:
-                    model.change(poll, "", text)
+                if (await ana.send(f'/poll {poll} edit "{text}"')).ok:
+                    model.update_text(poll, "", text)
             case "correct":
                 text = rng.choice(MEANINGS).replace("the", rng.choice(("the", "teh")))
-                is_spelling = text != model.texts[poll, ""] and meaning(text) == meaning(
+                is_spelling = text != model.texts[poll, ""] and fix_spelling(text) == fix_spelling(
                     model.texts[poll, ""]
                 )
                 if not any(poll in (HEADING, item) for _, item in model.votes):
                     continue  # Without votes, a correction is an ordinary edit.
-                response = await ana.says(f'/poll {poll} edit "{text}" spelling:yes')
+                response = await ana.send(f'/poll {poll} edit "{text}" spelling:yes')
                 assert response.ok == (is_open and is_spelling)
                 if is_open and is_spelling:
-                    model.change(poll, "", text, is_spelling=True)
+                    model.update_text(poll, "", text, is_spelling=True)
             case "translate":
                 text = rng.choice(FRENCH)
-                if (await ana.says(f'/poll {poll} translate french question:"{text}"')).ok:
-                    model.change(poll, "fr", text)
+                if (await ana.send(f'/poll {poll} translate french question:"{text}"')).ok:
+                    model.update_text(poll, "fr", text)
             case _:
-                poll = HEADING if HEADING in model.cancelled else poll
-                if (await ana.says(f"/poll {poll} {'reopen' if poll in model.cancelled else 'cancel'}")).ok:
-                    model.cancelled ^= {poll}
-        await compare(world, model)
-    assert "fit together" in (await ana.says("/record verify")).text
+                poll = HEADING if HEADING in model.canceled else poll
+                if (await ana.send(f"/poll {poll} {'reopen' if poll in model.canceled else 'cancel'}")).ok:
+                    model.canceled ^= {poll}
+        await check_against_model(world, model)
+    assert "fit together" in (await ana.send("/record verify")).text
 
 
-async def shown(world: World, model: Model) -> Button:
-    poll = await world.reads(lambda tx: polls.find_by_number(tx, 1, 1, None))
+async def get_current_button(world: World, model: Model) -> Button:
+    poll = await world.read_db(lambda tx: polls.find_by_number(tx, 1, 1, None))
     assert poll is not None
     values = {"group": "1", "poll": poll.key, "choice": "yes", "read": poll.digest}
-    return Button(values, dict(model.texts), {*PARTS} - model.cancelled)
+    return Button(values, dict(model.texts), {*ITEMS} - model.canceled)
 
 
-async def press(world: World, model: Model, voter: Actor, button: Button) -> None:
+async def click_button(world: World, model: Model, voter: Actor, button: Button) -> None:
     """Click a button, which may vote only on the items and texts that it showed."""
-    await voter.says("/vote P-1 -")
-    if HEADING not in model.cancelled:
+    await voter.send("/vote P-1 -")
+    if HEADING not in model.canceled:
         model.votes = {(name, item): vote for (name, item), vote in model.votes.items() if name != voter.name}
     request = replace(
-        voter.request("/vote"), source=RequestSource.PRESS, line="", path="poll vote", given=button.values
+        voter.make_request("/vote"),
+        source=RequestSource.CLICK,
+        line="",
+        path="poll vote",
+        arguments=button.values,
     )
-    response = await world.sends(request)
+    response = await world.dispatch(request)
     assert isinstance(response, Reply)
-    if button == await shown(world, model):
-        assert response.accepted == (HEADING not in model.cancelled)
-    for item in {*PARTS} - model.cancelled if response.accepted else ():
-        assert item in button.parts
-        assert model.may_count(Vote("yes", model.before(voter.name, item, button.texts), False))
-        model.votes[voter.name, item] = Vote("yes", model.before(voter.name, item), True)
+    if button == await get_current_button(world, model):
+        assert response.accepted == (HEADING not in model.canceled)
+    for item in {*ITEMS} - model.canceled if response.accepted else ():
+        assert item in button.items
+        assert model.may_count(Vote("yes", model.get_visible_texts(voter.name, item, button.texts), False))
+        model.votes[voter.name, item] = Vote("yes", model.get_visible_texts(voter.name, item), True)
 
 
-async def compare(world: World, model: Model) -> None:
+async def check_against_model(world: World, model: Model) -> None:
     def query(tx: UnitOfWork) -> tuple[dict[tuple[str, str], str], set[str]]:
         items = polls.list_items(tx, 1)
         counted = {
-            (vote.name, item.short): vote.choice
+            (vote.name, item.short_id): vote.choice
             for item in items
-            for vote in ballots.named_votes(tx, item.id, 0, 9)
+            for vote in ballots.list_named_votes(tx, item.id, 0, 9)
         }
-        return counted, {item.short for item in items if item.state == "withdrawn"}
+        return counted, {item.short_id for item in items if item.state == "withdrawn"}
 
-    counted, canceled = await world.reads(query)
-    assert canceled == ({*PARTS} if HEADING in model.cancelled else model.cancelled)
+    counted, canceled = await world.read_db(query)
+    assert canceled == ({*ITEMS} if HEADING in model.canceled else model.canceled)
     assert counted.keys() <= model.votes.keys()
     for (voter, item), vote in model.votes.items():
         if (voter, item) in counted:

@@ -12,20 +12,20 @@ from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply, Request, RequestSource, UserLocale
 from bot.models.members import Role
-from commands.polls.commands import Open
-from commands.polls.handlers.opening.validation import draft
+from commands.polls.commands import OpenPoll
+from commands.polls.handlers.opening.validation import make_poll_draft
 from storage.members import memberships
 from storage.polls import polls
 from storage.session import UnitOfWork
-from tests.support.harness import World, text_of
-from tests.support.scenarios.poll_group import at_once, entries, four
+from tests.support.harness import World, format_response
+from tests.support.scenarios.poll_group import create_group_of_four, list_audit_kinds, send_before_jobs
 
-LONG = "x" * 3000
+LONG_TEXT = "x" * 3000
 
 
-async def test_a_poll_that_cannot_be_opened(world: World) -> None:
-    ana, *_ = await four(world)
-    before = await entries(world)
+async def test_invalid_poll_is_rejected_with_a_field_error(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    before = await list_audit_kinds(world)
     for line, field, expected in [
         ("Where? method:choice", "options", "two answers at least"),
         ("Where? options:Geneva", "options", "two answers at least"),
@@ -48,169 +48,169 @@ async def test_a_poll_that_cannot_be_opened(world: World) -> None:
         ("Adopt? link:javascript:alert(1)", "link", "starts with https://"),
         ('Adopt? link:"https://example.org/a b"', "link", "starts with https://"),
         ("Adopt? secret:perhaps", "secret", "“perhaps” is neither yes nor no."),
-        (f'"{LONG}"', "question", "300 fit."),
+        (f'"{LONG_TEXT}"', "question", "300 fit."),
         ('"Adopt\x07?"', "question", "control characters"),
     ]:
-        response = await ana.says(f"/poll open question:{line}")
-        assert response.why is ErrorCode.MALFORMED, line
+        response = await ana.send(f"/poll open question:{line}")
+        assert response.error_code is ErrorCode.MALFORMED, line
         assert expected in response.text
-        assert isinstance(world.answer, Reply)
-        assert [error.field for error in world.answer.faults] == [field]
-        assert await entries(world) == before
+        assert isinstance(world.last_response, Reply)
+        assert [error.field for error in world.last_response.field_errors] == [field]
+        assert await list_audit_kinds(world) == before
 
 
-async def test_all_faults_of_a_poll_are_told_together(world: World) -> None:
-    ana, *_ = await four(world)
-    response = await ana.says('/poll open "Where?" options:Geneva closes:yesterday link:nowhere')
+async def test_all_field_errors_are_reported_together(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    response = await ana.send('/poll open "Where?" options:Geneva closes:yesterday link:nowhere')
     for expected in ("two answers", "has passed", "starts with https://"):
         assert expected in response.text
 
 
-async def test_consent_is_never_secret(world: World) -> None:
-    ana, *_ = await four(world)
-    response = await ana.says('/poll open "Adopt?" secret:yes method:consent')
+async def test_consent_poll_cannot_be_secret(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    response = await ana.send('/poll open "Adopt?" secret:yes method:consent')
     assert response.text.startswith("This way of voting is by name. Leave out secret:yes.")
-    assert "poll.opened" not in await entries(world)
+    assert "poll.opened" not in await list_audit_kinds(world)
 
 
-async def test_a_poll_without_anybody_on_the_roll(world: World) -> None:
+async def test_poll_with_an_empty_roll_is_rejected(world: World) -> None:
     """A proposer can normally vote, but an empty roll must never be taken to mean everyone."""
-    await four(world)
-    await observing(world)
+    await create_group_of_four(world)
+    await make_everyone_an_observer(world)
 
     def get_error_text(tx: UnitOfWork) -> str:
-        context = tx.context(
+        context = tx.load_context(
             AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main"), None
         )
         assert context.person is not None
         ctx = CommandContext(
             tx=tx,
             now=world.now,
-            request=world.person("ana").request('/poll open "Adopt?"'),
-            person=context.person,
+            request=world.get_actor("ana").make_request('/poll open "Adopt?"'),
+            person_id=context.person,
             locale=UserLocale(),
             generate_key=lambda: "key",
             registry=world.app.engine.registry,
             group_or_none=context.group,
-            membership_or_none=context.seat,
+            membership_or_none=context.membership,
         )
         with pytest.raises(CommandError) as raised:
-            draft(ctx, Open(question="Adopt?"))
+            make_poll_draft(ctx, OpenPoll(question="Adopt?"))
         return raised.value.text.source if isinstance(raised.value.text, Text) else ""
 
-    assert (await world.reads(get_error_text)).startswith("Nobody can vote here yet")
+    assert (await world.read_db(get_error_text)).startswith("Nobody can vote here yet")
 
 
-async def test_a_scheduled_poll_that_nobody_could_vote_in_is_withdrawn(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll open "Adopt?" opens:"in 2 days"')
-    await observing(world)
-    message = (await world.passes(days=2)).post()
+async def test_scheduled_poll_with_an_empty_roll_is_canceled(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "Adopt?" opens:"in 2 days"')
+    await make_everyone_an_observer(world)
+    message = (await world.advance(days=2)).get_post()
     assert "Cancelled. Nobody could have voted." in message
-    assert await entries(world, "P-1") == ["poll.scheduled", "poll.dropped"]
+    assert await list_audit_kinds(world, "P-1") == ["poll.scheduled", "poll.dropped"]
 
 
-async def observing(world: World) -> None:
+async def make_everyone_an_observer(world: World) -> None:
     """Make every member an observer, which no command allows."""
 
     def update_roles(tx: UnitOfWork) -> None:
         for membership in memberships.list_current(tx, 1):
-            memberships.get_row(tx, membership.id).role = Role.OBSERVER
+            memberships.get_membership_row(tx, membership.id).role = Role.OBSERVER
 
     await world.app.store.write(update_roles)
 
 
-async def test_a_member_does_not_open_polls_where_facilitators_do(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    assert (await ana.says("/group charter propose balanced")).ok
-    response = await ben.says('/poll open "Adopt?"')
-    assert response.why is ErrorCode.NOT_ALLOWED
+async def test_member_cannot_open_a_poll_if_the_charter_reserves_it_to_facilitators(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    assert (await ana.send("/group charter propose balanced")).ok
+    response = await ben.send('/poll open "Adopt?"')
+    assert response.error_code is ErrorCode.NOT_ALLOWED
     assert "facilitator" in response.text
 
 
-async def test_what_a_member_cannot_do(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll open "Adopt?"')
-    before = await entries(world)
+async def test_invalid_member_commands_change_nothing(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "Adopt?"')
+    before = await list_audit_kinds(world)
     for line, code, expected in [
         ("/poll vote P-1 maybe", ErrorCode.INCOMPLETE, "Choose from yes, no and abstain"),
         ("/poll vote P-9 yes", ErrorCode.NOT_FOUND, "There is no poll “P-9” in this group"),
         ("/poll vote draft yes", ErrorCode.INCOMPLETE, "This is not an answer here"),
         ("/poll vote P-1", ErrorCode.INCOMPLETE, "choice"),
-        (f'/poll vote P-1 yes reason:"{LONG}"', ErrorCode.MALFORMED, "2,000 fit."),
+        (f'/poll vote P-1 yes reason:"{LONG_TEXT}"', ErrorCode.MALFORMED, "2,000 fit."),
         ("/poll vote P-1 none", ErrorCode.CONFLICT, "You have not voted on this yet"),
         ("/poll close P-1", ErrorCode.NOT_ALLOWED, "facilitator"),
     ]:
-        response = await ben.says(line)
-        assert response.why is code, line
+        response = await ben.send(line)
+        assert response.error_code is code, line
         assert expected in response.text
-        assert await entries(world) == before
+        assert await list_audit_kinds(world) == before
 
 
-async def test_a_stranger_is_not_on_the_roll(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll open "Adopt?"')
+async def test_non_member_is_offered_to_join_instead_of_voting(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "Adopt?"')
     # New members can vote until the first poll has closed.
-    response = await world.person("zoe").says("/poll vote P-1 yes")
-    assert response.why is ErrorCode.NOT_ALLOWED
+    response = await world.get_actor("zoe").send("/poll vote P-1 yes")
+    assert response.error_code is ErrorCode.NOT_ALLOWED
     assert response.text.startswith("You vote yes. Whom do you represent?")
-    assert "Whom do you represent?" in (await world.person("zoe").says('/object P-1 "Too early"')).text
-    await world.passes(days=8)
-    await ana.says('/poll open "Again?"')
-    response = await world.person("zoe").says("/poll vote P-2 yes")
+    assert "Whom do you represent?" in (await world.get_actor("zoe").send('/object P-1 "Too early"')).text
+    await world.advance(days=8)
+    await ana.send('/poll open "Again?"')
+    response = await world.get_actor("zoe").send("/poll vote P-2 yes")
     assert response.text == "This poll opened before you joined.\n[1] Join for the next one"
 
 
-async def test_who_leaves_and_joins_again_stands_on_the_roll_once(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea" rules:majority')
-    await ben.says("/join")
-    await ana.says('/poll "Where?" Nairobi, Geneva "friday"')
-    await ben.says("/vote P-1 Geneva")
-    await ben.says("/member leave")
-    await ben.says("/join")
-    assert "Changed: you now vote Nairobi." in (await ben.says("/vote P-1 Nairobi")).text
-    assert "Votes so far: 1 of 2" in (await ana.says("/poll P-1")).text
+async def test_rejoining_member_is_on_the_roll_once(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea" rules:majority')
+    await ben.send("/join")
+    await ana.send('/poll "Where?" Nairobi, Geneva "friday"')
+    await ben.send("/vote P-1 Geneva")
+    await ben.send("/member leave")
+    await ben.send("/join")
+    assert "Changed: you now vote Nairobi." in (await ben.send("/vote P-1 Nairobi")).text
+    assert "Votes so far: 1 of 2" in (await ana.send("/poll P-1")).text
 
 
-async def test_observers_and_waiting_seats_are_not_on_the_roll(world: World) -> None:
-    ana, *_ = await four(world)
-    eve = world.person("eve")
-    await eve.says("/member join government role:observer")
-    opened = await ana.says('/poll open "Adopt?"')
+async def test_observer_is_not_on_the_roll(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    eve = world.get_actor("eve")
+    await eve.send("/member join government role:observer")
+    opened = await ana.send('/poll open "Adopt?"')
     assert "4 people can vote" in opened.text
-    assert (await eve.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
+    assert (await eve.send("/poll vote P-1 yes")).error_code is ErrorCode.NOT_ALLOWED
 
 
-async def test_a_poll_of_another_group_is_no_such_poll(world: World) -> None:
-    ana, *_ = await four(world)
-    zoe = world.person("zoe")
-    await zoe.says('/group create "Coffee"', "#coffee")
+async def test_poll_id_of_another_group_is_not_found(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    zoe = world.get_actor("zoe")
+    await zoe.send('/group create "Coffee"', "#coffee")
     for _ in range(3):
-        await zoe.says('/poll open "Beans?"', "#coffee")
-    await ana.says('/poll open "Adopt?"')
+        await zoe.send('/poll open "Beans?"', "#coffee")
+    await ana.send('/poll open "Adopt?"')
     for verb in ("vote P-3 yes", "show P-3", 'withdraw P-3 "no"'):
-        other = await ana.says(f"/poll {verb}")
-        missing = await ana.says(f"/poll {verb.replace('P-3', 'P-4')}")
-        assert other.why is ErrorCode.NOT_FOUND
+        other = await ana.send(f"/poll {verb}")
+        missing = await ana.send(f"/poll {verb.replace('P-3', 'P-4')}")
+        assert other.error_code is ErrorCode.NOT_FOUND
         assert other.text.replace("P-3", "P-4") == missing.text
 
 
-async def test_a_button_of_another_group_is_no_such_poll(world: World) -> None:
-    ana, *_ = await four(world)
-    zoe = world.person("zoe")
-    await zoe.says('/group create "Coffee"', "#coffee")
-    await zoe.says('/poll open "Beans?"', "#coffee")
-    await ana.says('/poll open "Adopt?"')
-    coffee, tea = await _keys(world)
+async def test_button_of_another_group_is_not_found(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    zoe = world.get_actor("zoe")
+    await zoe.send('/group create "Coffee"', "#coffee")
+    await zoe.send('/poll open "Beans?"', "#coffee")
+    await ana.send('/poll open "Adopt?"')
+    coffee, tea = await _get_poll_keys(world)
     for key in (coffee, "nothing"):
-        response = await _presses(world, "ana", group="1", poll=key)
-        assert response.why is ErrorCode.NOT_FOUND
-        assert "That poll is not in this group" in text_of(response)
-    assert (await _presses(world, "ana", group="1", poll=tea)).accepted
+        response = await _click_yes(world, "ana", group="1", poll=key)
+        assert response.error_code is ErrorCode.NOT_FOUND
+        assert "That poll is not in this group" in format_response(response)
+    assert (await _click_yes(world, "ana", group="1", poll=tea)).accepted
 
 
-async def _keys(world: World) -> tuple[str, str]:
+async def _get_poll_keys(world: World) -> tuple[str, str]:
     """Return the keys of the first polls of group 2 (empty if it has none) and of group 1."""
 
     def query(tx: UnitOfWork) -> tuple[str, str]:
@@ -218,59 +218,59 @@ async def _keys(world: World) -> tuple[str, str]:
         assert tea is not None
         return coffee.key if coffee else "", tea.key
 
-    return await world.reads(query)
+    return await world.read_db(query)
 
 
-async def _presses(world: World, name: str, **given: str) -> Reply:
+async def _click_yes(world: World, name: str, **arguments: str) -> Reply:
     request = Request(
-        id=world.stage.callers.next_id(),
+        id=world.simulation.users.make_request_id(),
         actor=AccountRef("console", "local", name),
         channel=ChannelRef("console", "local", "main"),
-        source=RequestSource.PRESS,
+        source=RequestSource.CLICK,
         path="poll vote",
-        given={**given, "choice": "yes"},
+        arguments={**arguments, "choice": "yes"},
     )
-    response = await world.sends(request)
+    response = await world.dispatch(request)
     assert isinstance(response, Reply)
     return response
 
 
-async def test_an_old_button_after_the_close_says_when_it_closed(world: World) -> None:
-    ana, *_ = await four(world)
-    opened = await ana.says('/poll open "Adopt?"')
-    assert "[1] Yes" in opened.post()
-    _, key = await _keys(world)
-    await world.passes(days=7)
-    response = await _presses(world, "ben", group="1", poll=key)
-    assert response.why is ErrorCode.CONFLICT
-    assert "Too late: this poll closed Tue 8 Dec, 09:00" in text_of(response)
+async def test_click_after_closing_says_when_the_poll_closed(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    opened = await ana.send('/poll open "Adopt?"')
+    assert "[1] Yes" in opened.get_post()
+    _, key = await _get_poll_keys(world)
+    await world.advance(days=7)
+    response = await _click_yes(world, "ben", group="1", poll=key)
+    assert response.error_code is ErrorCode.CONFLICT
+    assert "Too late: this poll closed Tue 8 Dec, 09:00" in format_response(response)
 
 
-async def test_an_objection_needs_its_reason(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll open "Adopt?" method:consent')
-    response = await ben.says("/poll vote P-1 object")
-    assert response.why is ErrorCode.MALFORMED
+async def test_objection_needs_a_reason(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "Adopt?" method:consent')
+    response = await ben.send("/poll vote P-1 object")
+    assert response.error_code is ErrorCode.MALFORMED
     assert "An objection needs its reason" in response.text
-    assert "Votes so far: 0 of 4" in (await ben.says("/poll show P-1")).text
+    assert "Votes so far: 0 of 4" in (await ben.send("/poll show P-1")).text
 
 
-async def test_a_scheduled_poll_takes_no_ballots_and_shows_no_roll(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll open "Adopt?" opens:"in 2 days"')
-    assert (await ben.says("/poll vote P-1 yes")).why is ErrorCode.CONFLICT
-    assert "fixed when voting opens" in (await ben.says("/poll P-1 voters")).text
+async def test_scheduled_poll_accepts_no_ballots_and_shows_no_roll(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "Adopt?" opens:"in 2 days"')
+    assert (await ben.send("/poll vote P-1 yes")).error_code is ErrorCode.CONFLICT
+    assert "fixed when voting opens" in (await ben.send("/poll P-1 voters")).text
     for line in ("/poll close P-1", "/poll nudge P-1", '/poll extend P-1 "in 9 days" "more time"'):
-        response = await ana.says(line)
-        assert response.why is ErrorCode.CONFLICT
+        response = await ana.send(line)
+        assert response.error_code is ErrorCode.CONFLICT
         assert "Voting opens" in response.text
 
 
-async def test_nothing_but_the_result_is_possible_once_the_time_has_passed(world: World) -> None:
-    ana, ben, cleo, *_ = await four(world)
-    await ana.says('/poll open "Adopt?" closes:"in 2 hours"')
+async def test_poll_cannot_be_changed_after_its_closing_time(world: World) -> None:
+    ana, ben, cleo, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "Adopt?" closes:"in 2 hours"')
     for voter in (ben, cleo):
-        await voter.says("/poll vote P-1 no")
+        await voter.send("/poll vote P-1 no")
     close = world.now + timedelta(hours=2)
     lines = (
         '/poll withdraw P-1 "it goes wrong"',
@@ -279,42 +279,42 @@ async def test_nothing_but_the_result_is_possible_once_the_time_has_passed(world
         "/poll nudge P-1",
     )
     for line in lines:
-        response = await at_once(world, close, ana, line)
+        response = await send_before_jobs(world, close, ana, line)
         assert isinstance(response, Reply)
-        assert response.why is ErrorCode.CONFLICT, text_of(response)
-    assert (await world.passes(hours=0)).outcome().startswith("Did not pass")
+        assert response.error_code is ErrorCode.CONFLICT, format_response(response)
+    assert (await world.advance(hours=0)).get_poll_outcome().startswith("Did not pass")
 
 
-async def test_what_follows_an_answer_is_its_reason(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll open "Adopt?" closes:"in 2 days"')
-    response = await ana.says('/poll vote P-1 no "because it costs too much"')
+async def test_text_after_the_choice_is_the_reason(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "Adopt?" closes:"in 2 days"')
+    response = await ana.send('/poll vote P-1 no "because it costs too much"')
     assert "Saved: “because it costs too much”" in response.text
 
 
-async def test_the_same_question_is_not_opened_twice(world: World) -> None:
-    ana, *_ = await four(world)
-    assert (await ana.says('/poll "Tea?"')).ok
-    response = await ana.says('/poll "tea?"')
-    assert response.why is ErrorCode.CONFLICT
+async def test_duplicate_question_needs_confirmation(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    assert (await ana.send('/poll "Tea?"')).ok
+    response = await ana.send('/poll "tea?"')
+    assert response.error_code is ErrorCode.CONFLICT
     assert "This question is open already." in response.text
-    assert (await ana.says('/poll "Tea?" "Green" "Black"')).ok, "it has other answers"
-    assert (await ana.says('/poll "Tea?" "green" "black"')).why is ErrorCode.CONFLICT
-    await ana.says('/poll "tea?"')
-    assert "Posted: tea?" in (await ana.presses("Post anyway")).text
+    assert (await ana.send('/poll "Tea?" "Green" "Black"')).ok, "it has other answers"
+    assert (await ana.send('/poll "Tea?" "green" "black"')).error_code is ErrorCode.CONFLICT
+    await ana.send('/poll "tea?"')
+    assert "Posted: tea?" in (await ana.click("Post anyway")).text
 
 
-async def test_a_day_that_has_just_passed_is_not_taken_for_next_year(world: World) -> None:
-    ana, *_ = await four(world)
-    response = await ana.says('/poll "Tea?" "29 november"')
+async def test_recently_passed_date_is_not_assumed_to_mean_next_year(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    response = await ana.send('/poll "Tea?" "29 november"')
     assert response.text.startswith("Sun 29 Nov has passed. Do you mean Mon 29 Nov 2027?")
-    assert "Posted: Tea?" in (await ana.presses("Mon 29 Nov 2027")).text
+    assert "Posted: Tea?" in (await ana.click("Mon 29 Nov 2027")).text
 
 
-async def test_a_poll_that_the_rules_find_too_short_can_be_made_longer(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says("/group charter propose apache-lazy-consensus")
-    rejected = await ana.says('/call "Adopt the draft" "in 2 days"')
+async def test_poll_that_is_too_short_offers_the_minimum_duration(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send("/group charter propose apache-lazy-consensus")
+    rejected = await ana.send('/call "Adopt the draft" "in 2 days"')
     assert rejected.text == "The rules need 3 days. Your poll has 2 days.\n[1] Use 3 days  [2] Edit"
-    await world.passes(minutes=5)
-    assert "Closes Fri 4 Dec, 09:05 (in 3 days)." in (await ana.presses("Use 3 days")).post()
+    await world.advance(minutes=5)
+    assert "Closes Fri 4 Dec, 09:05 (in 3 days)." in (await ana.click("Use 3 days")).get_post()

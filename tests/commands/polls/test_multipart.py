@@ -7,8 +7,8 @@ import io
 
 import pytest
 
-from adapters.console.simulation import MAIN
-from adapters.web.routes.public import Pages
+from adapters.console.simulation import MAIN_CHANNEL
+from adapters.web.routes.public import PublicPages
 from bot.engine.platform import HttpRequest
 from bot.models.interactions import FieldType, Form, UserLocale
 from bot.rendering.plain_text import render_plain_text
@@ -16,65 +16,65 @@ from storage.charters import charters
 from storage.polls import polls
 from tests.support.harness import World
 from tests.support.platform_limits import check_form
-from tests.support.scenarios.alternates import with_eve
-from tests.support.scenarios.multipart_polls import FIVE, REPORT, asked
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
+from tests.support.scenarios.alternates import create_group_with_alternate
+from tests.support.scenarios.multipart_polls import FIVE_ITEMS, REPORT, open_multipart_poll
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, create_group_with
 
 
-async def test_one_press_agrees_to_all_and_what_else_was_said_stays(world: World) -> None:
-    ana, ben, cleo, dan = await asked(world)
-    assert (await ben.presses("Agree to all")).text.startswith("You agree to all 5 parts.")
-    assert (await ben.says('/object P-1.2 "Two years are too long"')).ok
-    assert (await cleo.says('/object P-1 "The islands are missing" part:3')).ok
-    response = await cleo.presses("Agree to all", on="P-1")
+async def test_agree_to_all_keeps_existing_objections(world: World) -> None:
+    ana, ben, cleo, dan = await open_multipart_poll(world)
+    assert (await ben.click("Agree to all")).text.startswith("You agree to all 5 parts.")
+    assert (await ben.send('/object P-1.2 "Two years are too long"')).ok
+    assert (await cleo.send('/object P-1 "The islands are missing" part:3')).ok
+    response = await cleo.click("Agree to all", on="P-1")
     assert response.text.startswith("You agree to 4 parts. What you said of 1 other stays.")
-    assert (await dan.says("/vote P-1 agree")).ok
-    assert "Objections to 2 and 3." in render_plain_text(world.card(REPORT).blocks, UserLocale())
-    assert "2 objections wait for an answer: " + REPORT in (await ana.says("/me")).text
-    response = await world.passes(days=7)
+    assert (await dan.send("/vote P-1 agree")).ok
+    assert "Objections to 2 and 3." in render_plain_text(world.get_message(REPORT).blocks, UserLocale())
+    assert "2 objections wait for an answer: " + REPORT in (await ana.send("/me")).text
+    response = await world.advance(days=7)
     assert "3 of 5 passed. Passed: 1, 4 and 5. Did not pass: 2 and 3." in " ".join(response.posts)
-    assert (await dan.says("/decision list")).text.count("D-1") == 1
-    assert "Passed." in (await dan.says("/decision show D-1.4")).text
-    assert not (await dan.says("/decision show D-1.2")).ok
+    assert (await dan.send("/decision list")).text.count("D-1") == 1
+    assert "Passed." in (await dan.send("/decision show D-1.4")).text
+    assert not (await dan.send("/decision show D-1.2")).ok
 
 
-async def test_some_parts_are_chosen_in_a_window_or_by_their_numbers(world: World) -> None:
-    ana, ben, cleo, dan = await asked(world, f'/poll "{REPORT}" parts:"{FIVE}"')
-    await ben.presses("Choose", on="P-1")
-    assert isinstance(world.answer, Form)
-    yes, no, _ = world.answer.fields
+async def test_items_can_be_chosen_in_a_form_or_by_number(world: World) -> None:
+    ana, ben, cleo, dan = await open_multipart_poll(world, f'/poll "{REPORT}" parts:"{FIVE_ITEMS}"')
+    await ben.click("Choose", on="P-1")
+    assert isinstance(world.last_response, Form)
+    yes, no, _ = world.last_response.fields
     assert [choice.value for choice in yes.choices] == ["1", "2", "3", "4", "5"]
-    response = await ben.fills(world.answer, **{yes.name: "1 | 2 | 3", no.name: "4"})
+    response = await ben.submit_form(world.last_response, **{yes.name: "1 | 2 | 3", no.name: "4"})
     assert "Yes: 1–3\nNo: 4\n1 part waits for your vote: 5." in response.text
-    assert REPORT in (await ben.says("/me")).text, "one part waits"
-    assert (await ben.says("/vote P-1.5 no")).ok
-    assert REPORT not in (await ben.says("/vote")).text
-    assert "No: 4 and 5" in (await cleo.says("/vote P-1 yes 1 to 3, no 4, 5")).text
-    assert (await dan.says("/vote P-1 yes to all")).ok
-    assert (await dan.says("/vote P-1 no")).text.startswith("You voted no on all 5 parts.")
-    assert not (await dan.says("/vote P-1 yes 9")).ok
-    assert "Votes so far: 3 of 4" in (await ana.says("/poll P-1")).text
-    response = await world.passes(days=7)
+    assert REPORT in (await ben.send("/me")).text, "one part waits"
+    assert (await ben.send("/vote P-1.5 no")).ok
+    assert REPORT not in (await ben.send("/vote")).text
+    assert "No: 4 and 5" in (await cleo.send("/vote P-1 yes 1 to 3, no 4, 5")).text
+    assert (await dan.send("/vote P-1 yes to all")).ok
+    assert (await dan.send("/vote P-1 no")).text.startswith("You voted no on all 5 parts.")
+    assert not (await dan.send("/vote P-1 yes 9")).ok
+    assert "Votes so far: 3 of 4" in (await ana.send("/poll P-1")).text
+    response = await world.advance(days=7)
     assert "3 of 5 passed" in " ".join(response.posts)
 
 
-async def test_an_edited_part_asks_only_who_voted_on_it(world: World) -> None:
-    ana, ben, cleo, dan = await asked(world, f'/poll "{REPORT}" parts:"{FIVE}"')
-    await ben.says("/vote P-1 yes")
-    await cleo.says("/vote P-1 yes 1 to 4")
-    assert "1 person who voted" in (await ana.says('/poll P-1.5 edit "Review each year"')).text
-    assert "It changed: please vote again." in (await ben.says("/me")).text
-    assert "It changed" not in (await cleo.says("/me")).text
-    assert (await ben.says("/vote P-1 yes")).ok
-    assert "It changed" not in (await ben.says("/me")).text
+async def test_editing_an_item_asks_only_its_voters_to_vote_again(world: World) -> None:
+    ana, ben, cleo, dan = await open_multipart_poll(world, f'/poll "{REPORT}" parts:"{FIVE_ITEMS}"')
+    await ben.send("/vote P-1 yes")
+    await cleo.send("/vote P-1 yes 1 to 4")
+    assert "1 person who voted" in (await ana.send('/poll P-1.5 edit "Review each year"')).text
+    assert "It changed: please vote again." in (await ben.send("/me")).text
+    assert "It changed" not in (await cleo.send("/me")).text
+    assert (await ben.send("/vote P-1 yes")).ok
+    assert "It changed" not in (await ben.send("/me")).text
     for line in ("/poll P-1.5 close", '/poll P-1.5 until friday "why"'):
-        assert "All parts have the same time." in (await ana.says(line)).text
-    fay = world.person("fay")  # The group is new, so a member who joins can vote on every item.
-    await fay.says("/join government")
-    assert (await fay.says("/vote P-1 no")).text.startswith("You voted no on all 5 parts.")
-    await dan.says("/vote P-1 -")
-    assert (await ana.says('/poll P-1 cancel "Too early"')).ok
-    assert not (await ben.says("/vote P-1.1 yes")).ok
+        assert "All parts have the same time." in (await ana.send(line)).text
+    fay = world.get_actor("fay")  # The group is new, so a member who joins can vote on every item.
+    await fay.send("/join government")
+    assert (await fay.send("/vote P-1 no")).text.startswith("You voted no on all 5 parts.")
+    await dan.send("/vote P-1 -")
+    assert (await ana.send('/poll P-1 cancel "Too early"')).ok
+    assert not (await ben.send("/vote P-1.1 yes")).ok
 
 
 @pytest.mark.parametrize(
@@ -85,45 +85,45 @@ async def test_an_edited_part_asks_only_who_voted_on_it(world: World) -> None:
         ("Purpose", "Write at least two parts, one per line."),
     ],
 )
-async def test_parts_that_cannot_be(world: World, parts: str, expected: str) -> None:
-    ana, *_ = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    response = await ana.says(f'/call "{REPORT}" parts:"{parts}"')
+async def test_invalid_item_lists_are_rejected(world: World, parts: str, expected: str) -> None:
+    ana, *_ = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    response = await ana.send(f'/call "{REPORT}" parts:"{parts}"')
     assert not response.ok
     assert expected in response.text
 
 
-async def test_who_votes_on_the_whole_votes_on_each_part(world: World) -> None:
-    ana, ben, _, eve = await with_eve(world)
-    assert (await ben.says('/away until:"in 30 days"')).ok
-    assert (await ana.says(f'/poll "{REPORT}" parts:"{FIVE}"')).ok
-    assert (await eve.says("/vote P-1 yes")).text.startswith("You voted yes on all 5 parts.")
-    assert (await ben.says("/vote P-1.2 no")).ok, "Ben is back, and has the votes of Eve"
-    assert not (await eve.says("/vote P-1 yes")).ok
-    assert "No: 2" in (await ben.says("/vote P-1 no 2")).text
-    assert (await ana.says("/member import Mary, government")).ok
-    assert (await ana.says("/vote P-1 1=no, 2=yes for:Mary")).text.startswith("Vote of Mary: part by part.")
-    assert (await ana.says("/vote P-1.1 no for:Mary")).ok, "each part has it"
-    assert (await ben.says("/poll recuse P-1.3 sure:yes")).ok
-    assert (await ben.says("/vote P-1 no")).text.startswith("You voted no on 3 parts."), "all but 2 and 3"
-    assert (await ben.says("/poll recuse P-1 sure:yes")).ok
-    assert not (await ben.says("/vote P-1.4 yes")).ok
-    assert (await ana.says('/poll "How was the week?" parts:"Work | Rest" every:"every monday"')).ok
-    await world.passes(days=14)
-    assert (await ana.says("/vote P-3.2 yes")).ok, "it comes again with its parts"
-    form = await ana.opens("/poll open like:P-1 window:yes")
+async def test_alternates_entered_votes_recusals_and_recurrence_apply_to_every_item(world: World) -> None:
+    ana, ben, _, eve = await create_group_with_alternate(world)
+    assert (await ben.send('/away until:"in 30 days"')).ok
+    assert (await ana.send(f'/poll "{REPORT}" parts:"{FIVE_ITEMS}"')).ok
+    assert (await eve.send("/vote P-1 yes")).text.startswith("You voted yes on all 5 parts.")
+    assert (await ben.send("/vote P-1.2 no")).ok, "Ben is back, and has the votes of Eve"
+    assert not (await eve.send("/vote P-1 yes")).ok
+    assert "No: 2" in (await ben.send("/vote P-1 no 2")).text
+    assert (await ana.send("/member import Mary, government")).ok
+    assert (await ana.send("/vote P-1 1=no, 2=yes for:Mary")).text.startswith("Vote of Mary: part by part.")
+    assert (await ana.send("/vote P-1.1 no for:Mary")).ok, "each part has it"
+    assert (await ben.send("/poll recuse P-1.3 sure:yes")).ok
+    assert (await ben.send("/vote P-1 no")).text.startswith("You voted no on 3 parts."), "all but 2 and 3"
+    assert (await ben.send("/poll recuse P-1 sure:yes")).ok
+    assert not (await ben.send("/vote P-1.4 yes")).ok
+    assert (await ana.send('/poll "How was the week?" parts:"Work | Rest" every:"every monday"')).ok
+    await world.advance(days=14)
+    assert (await ana.send("/vote P-3.2 yes")).ok, "it comes again with its parts"
+    form = await ana.open_form("/poll open like:P-1 window:yes")
     asked_again = next(field for field in form.fields if field.name == "parts")
     assert asked_again.value.startswith("1. Purpose\n\n2. Retention")
 
 
-async def test_planned_parts_open_under_the_rules_of_their_whole(world: World) -> None:
-    ana, *_ = await asked(world, f'/poll "{REPORT}" parts:"{FIVE}" opens:"in 2 days"')
-    planned = await world.reads(lambda tx: charters.of_poll(tx, 1))
-    assert (await ana.says("/group charter turnout 4")).ok
-    await world.passes(days=3)
-    at_opening = await world.reads(lambda tx: charters.of_poll(tx, 1))
+async def test_scheduled_items_use_the_charter_of_their_multipart_poll(world: World) -> None:
+    ana, *_ = await open_multipart_poll(world, f'/poll "{REPORT}" parts:"{FIVE_ITEMS}" opens:"in 2 days"')
+    planned = await world.read_db(lambda tx: charters.get_poll_charter(tx, 1))
+    assert (await ana.send("/group charter turnout 4")).ok
+    await world.advance(days=3)
+    at_opening = await world.read_db(lambda tx: charters.get_poll_charter(tx, 1))
     assert at_opening.version > planned.version
-    item_charters = await world.reads(
-        lambda tx: [charters.of_poll(tx, item.id) for item in polls.list_items(tx, 1)]
+    item_charters = await world.read_db(
+        lambda tx: [charters.get_poll_charter(tx, item.id) for item in polls.list_items(tx, 1)]
     )
     assert item_charters == [at_opening] * 5
 
@@ -131,59 +131,63 @@ async def test_planned_parts_open_under_the_rules_of_their_whole(world: World) -
 # The GNSO's "Subsequent Procedures" report of January 2021 had 42 topics: 25 with full consensus, 16 with
 # consensus, and one with strong support but significant opposition. The titles and people are invented.
 
-CONSENSUS, OPPOSED = "2, 5, 9, 13, 14, 17, 20, 21, 23, 25, 27, 30, 31, 33, 36, 40", "35"
-COUNTED = f"Adopted (Strong support but significant opposition): {OPPOSED}."
+CONSENSUS_ITEMS, OPPOSED_ITEM = "2, 5, 9, 13, 14, 17, 20, 21, 23, 25, 27, 30, 31, 33, 36, 40", "35"
+OPPOSED_ITEM_OUTCOME = f"Adopted (Strong support but significant opposition): {OPPOSED_ITEM}."
 
 
-async def test_forty_two_topics_have_one_card_one_window_and_one_report(world: World) -> None:
-    people = await seated(
+async def test_report_with_42_items_needs_one_card_one_form_and_one_page(world: World) -> None:
+    people = await create_group_with(
         world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eva", "fay", "gil", "hal"), CIVIL)
     )
     ana, ben, cleo, *others = people
-    assert (await ana.says("/group set public:yes address:names")).ok
-    await world.passes(days=3)
-    assert (await ana.says("/group charter propose gnso-working-group")).ok
+    assert (await ana.send("/group set public:yes address:names")).ok
+    await world.advance(days=3)
+    assert (await ana.send("/group charter propose gnso-working-group")).ok
     topics = "\n".join(f"{n}\tTopic of chapter {n}\t=Text {n}" for n in range(1, 43))
     line = f'/call "Adopt the final report" closes:"in 14 days" parts:"No.\tTopic\tText\n{topics}"'
-    posts = (await ana.says(line)).step.posts
+    posts = (await ana.send(line)).step.posts
     for person in others:
-        assert (await person.presses("Agree to all", on="P-1")).ok
+        assert (await person.click("Agree to all", on="P-1")).ok
     for line, name in (("/object P-1", "part"), ("/vote P-1", "choice agree=")):
-        form = await ben.opens(line)
-        assert next(field for field in form.fields if field.name == name).input is FieldType.TEXT, (
+        form = await ben.open_form(line)
+        assert next(field for field in form.fields if field.name == name).field_type is FieldType.TEXT, (
             "no menu has 42 entries"
         )
-        check_form(form, world.app.engine.specs)
-    for number in CONSENSUS.split(", "):
-        assert (await ben.says(f'/object P-1.{number} "It goes too far"')).ok
+        check_form(form, world.app.engine.signatures)
+    for number in CONSENSUS_ITEMS.split(", "):
+        assert (await ben.send(f'/object P-1.{number} "It goes too far"')).ok
     for person in (ben, cleo):
-        assert (await person.says(f'/object P-1.{OPPOSED} "Auctions favour the rich"')).ok
-    posts += (await world.passes(days=14)).step.posts
-    await ana.says("/outcome P-1")
-    outcome_form = world.answer
+        assert (await person.send(f'/object P-1.{OPPOSED_ITEM} "Auctions favour the rich"')).ok
+    posts += (await world.advance(days=14)).step.posts
+    await ana.send("/outcome P-1")
+    outcome_form = world.last_response
     assert isinstance(outcome_form, Form)
-    assert [field.input for field in outcome_form.fields] == [FieldType.TEXT] * 4 + [FieldType.LONG]
-    assert not (await ana.fills(outcome_form, rationale="All agree.")).ok, "an objection is no full consensus"
+    assert [field.field_type for field in outcome_form.fields] == [FieldType.TEXT] * 4 + [FieldType.LONG_TEXT]
+    assert not (await ana.submit_form(outcome_form, rationale="All agree.")).ok, (
+        "an objection is no full consensus"
+    )
     full, some, opposed, *_ = (field.name for field in outcome_form.fields)
-    values = {full: "others", some: CONSENSUS, opposed: OPPOSED}
-    response = await ana.fills(outcome_form, rationale="Each objection was discussed twice.", **values)
+    values = {full: "others", some: CONSENSUS_ITEMS, opposed: OPPOSED_ITEM}
+    response = await ana.submit_form(outcome_form, rationale="Each objection was discussed twice.", **values)
     assert "What does it mean?" in response.text
-    response = await ana.presses("Adopted")
-    assert COUNTED in response.text
+    response = await ana.click("Adopted")
+    assert OPPOSED_ITEM_OUTCOME in response.text
     posts += response.step.posts
     poll_posts = (
-        post for post in posts if post.channel == MAIN and (post.answered or post.text.startswith("P-1"))
+        post
+        for post in posts
+        if post.channel == MAIN_CHANNEL and (post.parent_title or post.text.startswith("P-1"))
     )
-    new = [post for post in poll_posts if not post.edited]
+    new = [post for post in poll_posts if not post.is_edited]
     assert len(new) <= 3, "a card, a reminder that goes again, and the outcome"
 
-    pages = Pages(world.app.engine, "https://forum.example.org")
+    pages = PublicPages(world.app.engine, "https://forum.example.org")
 
     async def read_page(address: str) -> str:
-        return (await pages.answer(HttpRequest("GET", address, {}, {}, b""))).body.decode("utf-8-sig")
+        return (await pages.handle_request(HttpRequest("GET", address, {}, {}, b""))).body.decode("utf-8-sig")
 
     report = await read_page("/names/P-1")
-    assert COUNTED in report
+    assert OPPOSED_ITEM_OUTCOME in report
     assert all(text in report for text in ("Each objection was discussed twice.", "Auctions favour the rich"))
     header, *rows = csv.reader(io.StringIO(await read_page("/names/P-1.csv")))
     assert header == ["Part", "Title", "Outcome", "Against"]
@@ -197,5 +201,5 @@ async def test_forty_two_topics_have_one_card_one_window_and_one_report(world: W
     ]
     assert "<style>" in await read_page("/names/P-1.html")
     assert "Topic of chapter 35" in await read_page("/names/P-1.35")
-    assert (await cleo.says('/decision challenge D-1.35 "This is divergence"')).ok
-    assert "D-1.35" in (await cleo.says("/decision list")).text
+    assert (await cleo.send('/decision challenge D-1.35 "This is divergence"')).ok
+    assert "D-1.35" in (await cleo.send("/decision list")).text

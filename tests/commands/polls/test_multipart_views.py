@@ -2,57 +2,70 @@
 
 from __future__ import annotations
 
-from tests.support.expected_views import as_in_book
+from tests.support.expected_views import assert_matches_view
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with
+from tests.support.snapshot import cached_setup
 
 PROPOSAL = "Adopt the final report?"
-PARTS = "1 Purpose | 2 Retention | 3 Access | 4 Costs | 5 Review"
+ITEMS = "1 Purpose | 2 Retention | 3 Access | 4 Costs | 5 Review"
 
 
-@played_once
-async def objected(world: World, rules: str = "") -> list[Actor]:
+@cached_setup
+async def open_call_with_objections(world: World, rules: str = "") -> list[Actor]:
     """Open Ana's call on five items. Ben and Chloé each object to one and agree to the rest."""
-    people = await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloé=CIVIL, dan=CIVIL)
+    people = await create_group_with(world, ana=GOVERNMENT, ben=PRIVATE, chloé=CIVIL, dan=CIVIL)
     ana, ben, chloe, _ = people
     if rules:
-        assert (await ana.says(f"/group charter propose {rules}")).ok
-    assert (await ana.says(f'/call "{PROPOSAL}" parts:"{PARTS}"')).ok
+        assert (await ana.send(f"/group charter propose {rules}")).ok
+    assert (await ana.send(f'/call "{PROPOSAL}" parts:"{ITEMS}"')).ok
     for person, item in ((ben, 2), (chloe, 5)):
-        assert (await person.presses("Agree to all", on="P-1")).ok
-        assert (await person.says(f'/object P-1.{item} "It is too long"')).ok
+        assert (await person.click("Agree to all", on="P-1")).ok
+        assert (await person.send(f'/object P-1.{item} "It is too long"')).ok
     return people
 
 
-async def test_a_call_on_many_parts(world: World) -> None:
-    ana, _, _, dan = await objected(world)
-    as_in_book("call-window", await ana.opens("/call"))
+async def test_multipart_call_matches_expected_views(world: World) -> None:
+    ana, _, _, dan = await open_call_with_objections(world)
+    assert_matches_view("call-window", await ana.open_form("/call"))
     closes = "Tue 8 Dec, 09:00"
-    as_in_book("call-many", world.card("P-1"), closes=closes, proposal=PROPOSAL, name="ana", id="P-1")
-    await dan.presses("Object to one", on="P-1")
-    as_in_book("object-many", world.answer)
-    assert (await dan.presses("Agree to all", on="P-1")).ok
-    await world.passes(days=7)
-    as_in_book("closed-many", world.card("P-1"), closed="Tue 8 Dec", proposal=PROPOSAL, id="P-1")
-
-
-async def test_one_window_for_all_outcomes(world: World) -> None:
-    ana, *_ = await objected(world, "gnso-working-group")
-    await world.passes(days=7)
-    await ana.says("/inbox")
-    await ana.presses("Declare outcome")
-    as_in_book("outcome-many", world.answer)
-
-
-async def test_proposals_that_get_points(world: World) -> None:
-    ana, ben, *_ = await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloé=CIVIL, dan=CIVIL)
-    question = "Grade the workshops"
-    assert (await ana.says(f'/poll "{question}" method:score parts:"Access | Cables | Radio"')).ok
-    assert (await ben.says("/vote P-1 1=1, 2=5, 3=4")).ok
-    closes = "Tue 8 Dec, 09:00"
-    as_in_book(
-        "grade-many", world.card("P-1"), closes=closes, question=question, n=1, m=4, name="ana", id="P-1"
+    assert_matches_view(
+        "call-many", world.get_message("P-1"), closes=closes, proposal=PROPOSAL, name="ana", id="P-1"
     )
-    await world.passes(days=7)
-    as_in_book("graded-many", world.card("P-1"), closed="Tue 8 Dec", question=question, id="P-1")
+    await dan.click("Object to one", on="P-1")
+    assert_matches_view("object-many", world.last_response)
+    assert (await dan.click("Agree to all", on="P-1")).ok
+    await world.advance(days=7)
+    assert_matches_view(
+        "closed-many", world.get_message("P-1"), closed="Tue 8 Dec", proposal=PROPOSAL, id="P-1"
+    )
+
+
+async def test_outcome_form_for_all_items_matches_expected_view(world: World) -> None:
+    ana, *_ = await open_call_with_objections(world, "gnso-working-group")
+    await world.advance(days=7)
+    await ana.send("/inbox")
+    await ana.click("Declare outcome")
+    assert_matches_view("outcome-many", world.last_response)
+
+
+async def test_scored_multipart_poll_matches_expected_views(world: World) -> None:
+    ana, ben, *_ = await create_group_with(world, ana=GOVERNMENT, ben=PRIVATE, chloé=CIVIL, dan=CIVIL)
+    question = "Grade the workshops"
+    assert (await ana.send(f'/poll "{question}" method:score parts:"Access | Cables | Radio"')).ok
+    assert (await ben.send("/vote P-1 1=1, 2=5, 3=4")).ok
+    closes = "Tue 8 Dec, 09:00"
+    assert_matches_view(
+        "grade-many",
+        world.get_message("P-1"),
+        closes=closes,
+        question=question,
+        n=1,
+        m=4,
+        name="ana",
+        id="P-1",
+    )
+    await world.advance(days=7)
+    assert_matches_view(
+        "graded-many", world.get_message("P-1"), closed="Tue 8 Dec", question=question, id="P-1"
+    )

@@ -12,96 +12,98 @@ from hypothesis import strategies as st
 from storage.polls import polls
 from storage.session import UnitOfWork
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
-from tests.support.sqlite_pool import KeptFile
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with
+from tests.support.sqlite_pool import SqlitePool
 
-SEATS = {"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": PRIVATE, "dan": CIVIL}
-OUTSIDE = "zoe"
+STAKEHOLDER_BY_MEMBER = {"ana": GOVERNMENT, "ben": GOVERNMENT, "cleo": PRIVATE, "dan": CIVIL}
+NON_MEMBER = "zoe"
 CHOICES = ("yes", "no", "abstain")
 
-people = st.sampled_from([*SEATS, OUTSIDE])
-votes = st.tuples(st.just("vote"), people, st.sampled_from(CHOICES))
-unvotes = st.tuples(st.just("unvote"), people, st.just(""))
-pauses = st.tuples(st.just("pass"), st.sampled_from(["1", "5", "12"]), st.just(""))
-restarts = st.tuples(st.just("restart"), st.just(""), st.just(""))
-amendments = st.tuples(st.just("amend"), st.just("ana"), st.just(""))
-steps = st.lists(st.one_of(votes, votes, votes, unvotes, pauses, restarts, amendments), max_size=25)
+PEOPLE = st.sampled_from([*STAKEHOLDER_BY_MEMBER, NON_MEMBER])
+VOTES = st.tuples(st.just("vote"), PEOPLE, st.sampled_from(CHOICES))
+RETRACTIONS = st.tuples(st.just("unvote"), PEOPLE, st.just(""))
+PAUSES = st.tuples(st.just("pass"), st.sampled_from(["1", "5", "12"]), st.just(""))
+RESTARTS = st.tuples(st.just("restart"), st.just(""), st.just(""))
+EDITS = st.tuples(st.just("amend"), st.just("ana"), st.just(""))
+STEPS = st.lists(st.one_of(VOTES, VOTES, VOTES, RETRACTIONS, PAUSES, RESTARTS, EDITS), max_size=25)
 
 
 @dataclass(slots=True)
-class Reference:
+class ReferencePoll:
     """A model of a 48-hour poll that counts each member's last ballot on the current version."""
 
     hours: int = 0
     version: int = 1
-    held: dict[str, tuple[int, str]] = field(default_factory=dict)
+    ballots: dict[str, tuple[int, str]] = field(default_factory=dict)
 
     @property
     def is_open(self) -> bool:
         return self.hours < 48
 
-    def vote(self, name: str, choice: str) -> bool:
-        if self.is_open and name in SEATS:
-            self.held[name] = (self.version, choice)
+    def cast_vote(self, name: str, choice: str) -> bool:
+        if self.is_open and name in STAKEHOLDER_BY_MEMBER:
+            self.ballots[name] = (self.version, choice)
             return True
         return False
 
-    def unvote(self, name: str) -> bool:
-        return self.is_open and self.held.pop(name, None) is not None
+    def retract_vote(self, name: str) -> bool:
+        return self.is_open and self.ballots.pop(name, None) is not None
 
-    def amend(self) -> bool:
+    def edit_question(self) -> bool:
         # Voters need half the poll's duration, 24 hours, to read an edit and vote again.
         if not self.is_open or 48 - self.hours < 24:
             return False
         self.version += 1
         return True
 
-    def counts(self) -> Counter[tuple[str, str]]:
+    def count_ballots(self) -> Counter[tuple[str, str]]:
         return Counter(
-            (SEATS[name], choice) for name, (version, choice) in self.held.items() if version == self.version
+            (STAKEHOLDER_BY_MEMBER[name], choice)
+            for name, (version, choice) in self.ballots.items()
+            if version == self.version
         )
 
 
-@given(steps)
+@given(STEPS)
 @settings(max_examples=15, deadline=None)
-def test_the_result_is_that_of_the_last_ballots(
-    kept_file: KeptFile, steps: list[tuple[str, str, str]]
+def test_result_counts_each_members_last_ballot(
+    kept_file: SqlitePool, steps: list[tuple[str, str, str]]
 ) -> None:
-    with kept_file.story() as url:
-        asyncio.run(play(url, steps))
+    with kept_file.activate() as url:
+        asyncio.run(run_steps(url, steps))
 
 
-async def play(url: str, steps: list[tuple[str, str, str]]) -> None:
-    world, reference = World(url), Reference()
-    await world.stage.open()
+async def run_steps(url: str, steps: list[tuple[str, str, str]]) -> None:
+    world, reference = World(url), ReferencePoll()
+    await world.simulation.open()
     try:
-        actors = {actor.name: actor for actor in await seated(world, **SEATS)}
-        actors[OUTSIDE] = world.person(OUTSIDE)
-        opened = await actors["ana"].says('/poll open "Adopt?" closes:"in 48 hours" group_threshold:1/2')
+        actors = {actor.name: actor for actor in await create_group_with(world, **STAKEHOLDER_BY_MEMBER)}
+        actors[NON_MEMBER] = world.get_actor(NON_MEMBER)
+        opened = await actors["ana"].send('/poll open "Adopt?" closes:"in 48 hours" group_threshold:1/2')
         assert opened.ok
         for kind, name, choice in steps:
             if kind == "vote":
-                response = await actors[name].says(f"/poll vote P-1 {choice}")
-                assert response.ok == reference.vote(name, choice), response.text
+                response = await actors[name].send(f"/poll vote P-1 {choice}")
+                assert response.ok == reference.cast_vote(name, choice), response.text
             elif kind == "unvote":
-                response = await actors[name].says("/poll vote P-1 none")
-                assert response.ok == reference.unvote(name), response.text
+                response = await actors[name].send("/poll vote P-1 none")
+                assert response.ok == reference.retract_vote(name), response.text
             elif kind == "amend":
-                response = await actors["ana"].says(f"/poll amend P-1 question:Version{reference.version}?")
-                assert response.ok == reference.amend(), response.text
+                response = await actors["ana"].send(f"/poll amend P-1 question:Version{reference.version}?")
+                assert response.ok == reference.edit_question(), response.text
             elif kind == "restart":
-                await world.restarts()
+                await world.restart()
             else:
-                await world.passes(hours=int(name))
+                await world.advance(hours=int(name))
                 reference.hours += int(name)
-        await world.passes(hours=max(0, 48 - reference.hours))
-        assert await counted(world) == reference.counts()
-        assert "fit together" in (await actors["ana"].says("/record verify")).text
+        await world.advance(hours=max(0, 48 - reference.hours))
+        assert await load_counts(world) == reference.count_ballots()
+        assert "fit together" in (await actors["ana"].send("/record verify")).text
     finally:
-        await world.stage.close()
+        await world.simulation.close()
 
 
-async def counted(world: World) -> Counter[tuple[str, str]]:
+async def load_counts(world: World) -> Counter[tuple[str, str]]:
     """Return the closed poll's counts by stakeholder group and choice."""
     from commands.polls.handlers.closing.result_json import load_result
 
@@ -111,6 +113,6 @@ async def counted(world: World) -> Counter[tuple[str, str]]:
         assert poll.state == "closed"
         return poll.result
 
-    result = load_result(await world.reads(query))
+    result = load_result(await world.read_db(query))
     counts = Counter({(line.stakeholder or "", pick): n for line in result.lines for pick, n in line.counts})
     return +counts

@@ -12,225 +12,230 @@ from bot.models.interactions import Reply
 from commands.polls.handlers.details import get_roll
 from storage.polls import polls
 from storage.session import UnitOfWork
-from tests.support.harness import Actor, World, text_of
+from tests.support.harness import Actor, World, format_response
 from tests.support.scenarios.poll_group import (
     CIVIL,
     GOVERNMENT,
     PRIVATE,
-    at_once,
-    entries,
-    facts,
-    four,
-    seated,
+    create_group_of_four,
+    create_group_with,
+    list_audit_facts,
+    list_audit_kinds,
+    send_before_jobs,
 )
-from tests.support.snapshot import played_once
+from tests.support.snapshot import cached_setup
 
-SURE = "sure:yes"
+CONFIRMED = "sure:yes"
 """The argument that skips the confirmation."""
 
 
-@played_once
-async def opened(world: World, more: str = "") -> list[Actor]:
+@cached_setup
+async def open_tea_poll(world: World, arguments: str = "") -> list[Actor]:
     """Add four members and open a poll."""
-    actors = await four(world)
-    response = await actors[0].says(f'/poll open "Buy tea?" closes:"in 3 days" {more}')
+    actors = await create_group_of_four(world)
+    response = await actors[0].send(f'/poll open "Buy tea?" closes:"in 3 days" {arguments}')
     assert response.ok, response.text
     return actors
 
 
-async def test_who_steps_aside_is_out_and_the_ballot_is_void(world: World) -> None:
-    ana, ben, cleo, _ = await opened(world, "quorum:1")
-    await ben.says("/poll vote P-1 no")
-    recused = await ben.says(f'/poll recuse P-1 "I sell tea." {SURE}')
+async def test_recusal_removes_the_voter_and_voids_their_ballot(world: World) -> None:
+    ana, ben, cleo, _ = await open_tea_poll(world, "quorum:1")
+    await ben.send("/poll vote P-1 no")
+    recused = await ben.send(f'/poll recuse P-1 "I sell tea." {CONFIRMED}')
     assert recused.ok
     assert "What you had voted does not count." in recused.text
-    assert "0 of 3 voted" in recused.post()
-    voters = (await cleo.says("/poll show P-1 part:voters")).text
+    assert "0 of 3 voted" in recused.get_post()
+    voters = (await cleo.send("/poll show P-1 part:voters")).text
     assert "ben (gave up the vote)" in voters
     assert "I sell tea." in voters
-    shown = (await ben.says("/poll P-1")).text
+    shown = (await ben.send("/poll P-1")).text
     assert "You gave up your vote on this." in shown
     assert "1 person gave up their vote." in shown
     assert "You have not voted" not in shown
-    assert await entries(world, "P-1") == ["poll.opened", "ballot.cast", "ballot.voided", "poll.recused"]
-    assert await facts(world, "poll.recused") == [
+    assert await list_audit_kinds(world, "P-1") == [
+        "poll.opened",
+        "ballot.cast",
+        "ballot.voided",
+        "poll.recused",
+    ]
+    assert await list_audit_facts(world, "poll.recused") == [
         {"participant": 2, "roll": {"stakeholder": GOVERNMENT, "seats": 1, "available": 1}}
     ]
-    assert (await ana.says("/record verify")).ok
+    assert (await ana.send("/record verify")).ok
 
 
-async def test_the_others_make_the_quorum_and_can_close_early(world: World) -> None:
-    ana, ben, cleo, dan = await opened(world, "quorum:1")
+async def test_remaining_voters_can_meet_the_quorum_and_close_early(world: World) -> None:
+    ana, ben, cleo, dan = await open_tea_poll(world, "quorum:1")
     for actor in (ana, cleo, dan):
-        await actor.says("/poll vote P-1 yes")
-    assert (await ana.says("/poll close P-1")).why is ErrorCode.CONFLICT
-    await ben.says(f'/poll recuse P-1 "I sell tea" {SURE}')
-    closed = await ana.says("/poll close P-1")
+        await actor.send("/poll vote P-1 yes")
+    assert (await ana.send("/poll close P-1")).error_code is ErrorCode.CONFLICT
+    await ben.send(f'/poll recuse P-1 "I sell tea" {CONFIRMED}')
+    closed = await ana.send("/poll close P-1")
     assert closed.ok
     assert closed.text.startswith("✓ Passed. Yes: 3. No: 0.")
 
 
-async def test_nobody_steps_aside_by_mistake(world: World) -> None:
-    _, ben, _, _ = await opened(world)
-    response = await ben.says('/poll recuse P-1 "I sell tea."')
-    assert response.why is ErrorCode.INCOMPLETE
+async def test_recusal_needs_confirmation(world: World) -> None:
+    _, ben, _, _ = await open_tea_poll(world)
+    response = await ben.send('/poll recuse P-1 "I sell tea."')
+    assert response.error_code is ErrorCode.INCOMPLETE
     assert "cannot be undone" in response.text
-    assert await entries(world, "P-1") == ["poll.opened"]
-    assert (await ben.says("/poll vote P-1 yes")).ok
+    assert await list_audit_kinds(world, "P-1") == ["poll.opened"]
+    assert (await ben.send("/poll vote P-1 yes")).ok
 
 
-async def test_it_cannot_be_undone(world: World) -> None:
-    _, ben, _, _ = await opened(world)
-    await ben.says(f'/poll recuse P-1 "x" {SURE}')
-    again = await ben.says(f'/poll recuse P-1 "x" {SURE}')
-    assert again.why is ErrorCode.CONFLICT
+async def test_recusal_cannot_be_undone(world: World) -> None:
+    _, ben, _, _ = await open_tea_poll(world)
+    await ben.send(f'/poll recuse P-1 "x" {CONFIRMED}')
+    again = await ben.send(f'/poll recuse P-1 "x" {CONFIRMED}')
+    assert again.error_code is ErrorCode.CONFLICT
     assert "cannot be undone" in again.text
     for line in ("/poll vote P-1 yes", "/poll vote P-1 none"):
-        rejected = await ben.says(line)
-        assert rejected.why is ErrorCode.NOT_ALLOWED
+        rejected = await ben.send(line)
+        assert rejected.error_code is ErrorCode.NOT_ALLOWED
         assert "You gave up your vote" in rejected.text
-    await world.restarts()
-    assert (await ben.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
-    assert "Buy tea?" not in (await ben.whispers("/me")).text
+    await world.restart()
+    assert (await ben.send("/poll vote P-1 yes")).error_code is ErrorCode.NOT_ALLOWED
+    assert "Buy tea?" not in (await ben.send_dm("/me")).text
 
 
-async def test_who_left_the_group_has_no_vote_to_give_up(world: World) -> None:
-    _, ben, _, _ = await opened(world)
-    await ben.says("/member leave")
-    assert not (await ben.says(f'/poll recuse P-1 "x" {SURE}')).ok
+async def test_former_member_cannot_recuse(world: World) -> None:
+    _, ben, _, _ = await open_tea_poll(world)
+    await ben.send("/member leave")
+    assert not (await ben.send(f'/poll recuse P-1 "x" {CONFIRMED}')).ok
 
 
 @pytest.mark.parametrize(
     ("name", "line", "code", "expected"),
     [
-        ("eve", f'/poll recuse P-1 "x" {SURE}', ErrorCode.NOT_ALLOWED, "You have no vote in this poll"),
-        ("zoe", f'/poll recuse P-1 "x" {SURE}', ErrorCode.NOT_ALLOWED, "You have no vote in this poll"),
-        ("ben", f'/poll recuse P-9 "x" {SURE}', ErrorCode.NOT_FOUND, "P-9"),
-        ("ben", f'/poll recuse P-2 "x" {SURE}', ErrorCode.CONFLICT, "Voting opens"),
+        ("eve", f'/poll recuse P-1 "x" {CONFIRMED}', ErrorCode.NOT_ALLOWED, "You have no vote in this poll"),
+        ("zoe", f'/poll recuse P-1 "x" {CONFIRMED}', ErrorCode.NOT_ALLOWED, "You have no vote in this poll"),
+        ("ben", f'/poll recuse P-9 "x" {CONFIRMED}', ErrorCode.NOT_FOUND, "P-9"),
+        ("ben", f'/poll recuse P-2 "x" {CONFIRMED}', ErrorCode.CONFLICT, "Voting opens"),
     ],
 )
-async def test_who_cannot_step_aside(
+async def test_invalid_recusals_are_rejected(
     world: World, name: str, line: str, code: ErrorCode, expected: str
 ) -> None:
-    ana, *_ = await opened(world)
-    await world.person("eve").says("/member join government role:observer")
-    await ana.says('/poll open "Later?" opens:tomorrow')
-    rejected = await world.person(name).says(line)
-    assert rejected.why is code
+    ana, *_ = await open_tea_poll(world)
+    await world.get_actor("eve").send("/member join government role:observer")
+    await ana.send('/poll open "Later?" opens:tomorrow')
+    rejected = await world.get_actor(name).send(line)
+    assert rejected.error_code is code
     assert expected in rejected.text
 
 
-async def test_not_after_the_close(world: World) -> None:
-    _, ben, _, _ = await opened(world)
+async def test_recusal_is_rejected_after_closing(world: World) -> None:
+    _, ben, _, _ = await open_tea_poll(world)
     closes = world.now + timedelta(days=3)
-    late = await at_once(world, closes, ben, f'/poll recuse P-1 "x" {SURE}')
+    late = await send_before_jobs(world, closes, ben, f'/poll recuse P-1 "x" {CONFIRMED}')
     assert isinstance(late, Reply)
-    assert late.why is ErrorCode.CONFLICT
-    assert "closed" in text_of(late)
-    await world.passes(minutes=1)
-    assert "Too late" in (await ben.says(f'/poll recuse P-1 "x" {SURE}')).text
+    assert late.error_code is ErrorCode.CONFLICT
+    assert "closed" in format_response(late)
+    await world.advance(minutes=1)
+    assert "Too late" in (await ben.send(f'/poll recuse P-1 "x" {CONFIRMED}')).text
 
 
-async def test_an_objection_of_the_ballot_goes_with_it(world: World) -> None:
-    _, ben, *_ = await opened(world, "method:consent")
-    await ben.says('/objection raise P-1 "It is too dear."')
-    recused = await ben.says(f'/poll recuse P-1 "x" {SURE}')
+async def test_recusal_withdraws_the_members_objection(world: World) -> None:
+    _, ben, *_ = await open_tea_poll(world, "method:consent")
+    await ben.send('/objection raise P-1 "It is too dear."')
+    recused = await ben.send(f'/poll recuse P-1 "x" {CONFIRMED}')
     assert "Your objection is withdrawn." in recused.text
 
 
 # Secret polls
 
 
-async def test_a_secret_ballot_is_taken_out_and_nobody_learns_whether_it_was_there(world: World) -> None:
+async def test_recusal_deletes_a_secret_ballot_without_revealing_whether_it_existed(world: World) -> None:
     stakeholders = dict.fromkeys(("ana", "ben", "cleo", "dan", "eve", "fay"), GOVERNMENT)
-    ana, ben, cleo, *others = await seated(world, **stakeholders)
-    await ana.says('/poll open "Elect ana?" closes:"in 3 days" secret:yes')
-    await ben.says("/poll vote P-1 no")
-    voted = await ben.says(f'/poll recuse P-1 "x" {SURE}')
-    silent = await cleo.says(f'/poll recuse P-1 "x" {SURE}')
+    ana, ben, cleo, *others = await create_group_with(world, **stakeholders)
+    await ana.send('/poll open "Elect ana?" closes:"in 3 days" secret:yes')
+    await ben.send("/poll vote P-1 no")
+    voted = await ben.send(f'/poll recuse P-1 "x" {CONFIRMED}')
+    silent = await cleo.send(f'/poll recuse P-1 "x" {CONFIRMED}')
     assert voted.text == silent.text
-    assert await entries(world, "P-1") == ["poll.opened", "poll.recused", "poll.recused"]
-    assert await secret_rows(world) == (0, 0)
+    assert await list_audit_kinds(world, "P-1") == ["poll.opened", "poll.recused", "poll.recused"]
+    assert await count_secret_rows(world) == (0, 0)
     for actor in (ana, *others):
-        await actor.says("/poll vote P-1 yes")
-    assert await secret_rows(world) == (4, 4)
-    closed = await world.passes(days=3)
-    assert closed.outcome().startswith("Passed")
+        await actor.send("/poll vote P-1 yes")
+    assert await count_secret_rows(world) == (4, 4)
+    closed = await world.advance(days=3)
+    assert closed.get_poll_outcome().startswith("Passed")
 
 
-async def secret_rows(world: World) -> tuple[int, int]:
+async def count_secret_rows(world: World) -> tuple[int, int]:
     """Return the number of secret ballots and the number of turnout rows."""
     import sqlalchemy as sa
 
-    from storage.polls.ballots import TURNOUT
+    from storage.polls.ballots import SECRET_VOTER
     from storage.polls.secret_ballots import SECRET_BALLOT
 
     def query(tx: UnitOfWork) -> tuple[int, int]:
         box = tx.scalars(sa.select(sa.func.count()).select_from(SECRET_BALLOT)).first()
-        turnout = tx.scalars(sa.select(sa.func.count()).select_from(TURNOUT)).first()
+        turnout = tx.scalars(sa.select(sa.func.count()).select_from(SECRET_VOTER)).first()
         return box or 0, turnout or 0
 
-    return await world.reads(query)
+    return await world.read_db(query)
 
 
-async def test_too_few_are_left_for_a_secret_to_pass(world: World) -> None:
+async def test_secret_poll_has_no_result_with_one_voter_left(world: World) -> None:
     """With a single voter, the outcome would reveal the vote."""
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    await ana.says('/poll open "Elect ana?" closes:"in 3 days" secret:yes')
-    await ana.says("/poll vote P-1 yes")
-    assert (await ben.says(f'/poll recuse P-1 "x" {SURE}')).ok
-    closed = await world.passes(days=3)
-    assert closed.outcome().startswith("No result")
-    assert "1 yes" not in closed.post()
+    ana, ben = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    await ana.send('/poll open "Elect ana?" closes:"in 3 days" secret:yes')
+    await ana.send("/poll vote P-1 yes")
+    assert (await ben.send(f'/poll recuse P-1 "x" {CONFIRMED}')).ok
+    closed = await world.advance(days=3)
+    assert closed.get_poll_outcome().startswith("No result")
+    assert "1 yes" not in closed.get_post()
 
 
 # Neutrality and the voter roll
 
 
-async def test_who_stepped_aside_judges_nothing(world: World) -> None:
-    ana, ben, cleo, _ = await opened(world, "method:consent")
-    await ana.says("/member role @ben facilitator")
-    await cleo.says('/objection raise P-1 "Too dear"')
-    await ben.says(f'/poll recuse P-1 "x" {SURE}')
-    rejected = await ben.says('/objection rule O-1 "No"')
-    assert rejected.why is ErrorCode.NOT_ALLOWED
+async def test_recused_facilitator_cannot_overrule_objections(world: World) -> None:
+    ana, ben, cleo, _ = await open_tea_poll(world, "method:consent")
+    await ana.send("/member role @ben facilitator")
+    await cleo.send('/objection raise P-1 "Too dear"')
+    await ben.send(f'/poll recuse P-1 "x" {CONFIRMED}')
+    rejected = await ben.send('/objection rule O-1 "No"')
+    assert rejected.error_code is ErrorCode.NOT_ALLOWED
     assert "You stepped aside." in rejected.text
 
 
-async def test_the_sizes_of_the_roll_are_those_of_its_rows(world: World) -> None:
-    ana, ben, cleo, dan = await opened(world)
+async def test_stored_roll_sizes_stay_correct_after_recusals(world: World) -> None:
+    ana, ben, cleo, dan = await open_tea_poll(world)
     for actor in (dan, ana, cleo):
-        await actor.says(f'/poll recuse P-1 "x" {SURE}')
-        await world.restarts()
-    poll = await world.reads(lambda tx: polls.find_by_number(tx, 1, 1, None))
+        await actor.send(f'/poll recuse P-1 "x" {CONFIRMED}')
+        await world.restart()
+    poll = await world.read_db(lambda tx: polls.find_by_number(tx, 1, 1, None))
     assert poll is not None
-    assert {name: size for name, size, *_ in json.loads(poll.roll)} == {
+    assert {name: size for name, size, *_ in json.loads(poll.roll_sizes)} == {
         GOVERNMENT: 1,
         PRIVATE: 0,
         CIVIL: 0,
         "technical community": 0,
     }
-    await ben.says("/poll vote P-1 yes")
-    assert (await world.passes(days=3)).outcome().startswith("Passed. Yes: 1. No: 0.")
+    await ben.send("/poll vote P-1 yes")
+    assert (await world.advance(days=3)).get_poll_outcome().startswith("Passed. Yes: 1. No: 0.")
 
 
-async def test_who_gave_up_a_vote_on_a_part_has_none_after_more_time(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea"')
+async def test_recusal_from_an_item_survives_an_extension(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea"')
     for actor in (ana, ben):
-        await actor.says("/join government")
-    await ana.says('/poll "Adopt all?" parts:"Green tea\nBlack tea\nWhite tea" closes:"in 5 days"')
-    assert (await ben.says("/poll recuse P-1.2 sure:yes")).ok
-    assert (await ana.says('/poll extend P-1 "in 9 days" "came late"')).ok
-    assert not (await ben.says("/vote P-1.2 yes")).ok
+        await actor.send("/join government")
+    await ana.send('/poll "Adopt all?" parts:"Green tea\nBlack tea\nWhite tea" closes:"in 5 days"')
+    assert (await ben.send("/poll recuse P-1.2 sure:yes")).ok
+    assert (await ana.send('/poll extend P-1 "in 9 days" "came late"')).ok
+    assert not (await ben.send("/vote P-1.2 yes")).ok
 
 
-async def test_who_steps_aside_from_a_part_counts_for_the_others_only(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll "Adopt all?" parts:"Green tea | Black tea"')
-    assert (await ben.says(f"/poll recuse P-1.2 {SURE}")).ok
+async def test_recusal_from_an_item_affects_only_its_roll(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Adopt all?" parts:"Green tea | Black tea"')
+    assert (await ben.send(f"/poll recuse P-1.2 {CONFIRMED}")).ok
 
     def count_voters(tx: UnitOfWork) -> list[int]:
         return [sum(size.available for size in get_roll(item)) for item in polls.list_items(tx, 1)]
 
-    assert await world.reads(count_voters) == [4, 3]
+    assert await world.read_db(count_voters) == [4, 3]

@@ -9,124 +9,128 @@ import pytest
 from bot.errors import ErrorCode
 from bot.models import audit_chain
 from tests.support.harness import Actor, World
-from tests.support.scenarios.new_groups import formed
-from tests.support.scenarios.poll_group import entries, facts, four
-from tests.support.snapshot import played_once
+from tests.support.scenarios.new_groups import activate_group
+from tests.support.scenarios.poll_group import create_group_of_four, list_audit_facts, list_audit_kinds
+from tests.support.snapshot import cached_setup
 
 OPEN_FOR_HOURS = 'closes:"in 4 hours"'
 
 
-@played_once
-async def with_strangers(world: World) -> tuple[Actor, Actor, Actor, Actor, Actor]:
+@cached_setup
+async def add_two_newcomers(world: World) -> tuple[Actor, Actor, Actor, Actor, Actor]:
     """Return Ana, Ben and Cleo of an established group, and Hal and Ivo, who have just joined unapproved."""
-    ana, ben, cleo, _ = await four(world)
-    await formed(world)
-    hal, ivo = world.people("hal", "ivo")
+    ana, ben, cleo, _ = await create_group_of_four(world)
+    await activate_group(world)
+    hal, ivo = world.get_actors("hal", "ivo")
     for stranger in (hal, ivo):
-        assert (await stranger.says("/join government")).ok
+        assert (await stranger.send("/join government")).ok
     return ana, ben, cleo, hal, ivo
 
 
-async def test_who_is_removed_cannot_vote_change_or_object(world: World) -> None:
-    ana, ben, cleo, dan = await four(world)
-    await ben.says('/poll open "Adopt?"')
-    await ben.says("/vote P-1 yes")
-    await cleo.says('/object P-1 "Expensive."')
+async def test_removed_member_cannot_vote_or_object(world: World) -> None:
+    ana, ben, cleo, dan = await create_group_of_four(world)
+    await ben.send('/poll open "Adopt?"')
+    await ben.send("/vote P-1 yes")
+    await cleo.send('/object P-1 "Expensive."')
     for name in ("ben", "cleo", "dan"):
-        assert (await ana.says(f'/member remove @{name} "Moved on."')).ok
+        assert (await ana.send(f'/member remove @{name} "Moved on."')).ok
     for actor in (ben, cleo, dan):
         for line in ("/vote P-1 no", "/vote P-1 none", '/object P-1 "No."', '/poll recuse P-1 "x" sure:yes'):
-            assert (await actor.says(line)).why is ErrorCode.NOT_ALLOWED, line
-        assert "Adopt?" not in (await actor.whispers("/inbox")).text
-    assert (await cleo.says("/objection withdraw O-1")).why is ErrorCode.NOT_ALLOWED
+            assert (await actor.send(line)).error_code is ErrorCode.NOT_ALLOWED, line
+        assert "Adopt?" not in (await actor.send_dm("/inbox")).text
+    assert (await cleo.send("/objection withdraw O-1")).error_code is ErrorCode.NOT_ALLOWED
     # The vote already cast still counts, and the other removed members are not awaited.
-    await ana.says("/vote P-1 yes")
-    assert (await ana.says('/object O-1 overrule "It is paid."')).ok
-    assert "Yes: 2. No: 0" in (await ana.says("/poll close P-1 sure:yes")).text
+    await ana.send("/vote P-1 yes")
+    assert (await ana.send('/object O-1 overrule "It is paid."')).ok
+    assert "Yes: 2. No: 0" in (await ana.send("/poll close P-1 sure:yes")).text
 
 
-async def test_who_is_let_in_again_votes_as_before(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await formed(world)
-    await ana.says('/poll open "Adopt?"')
-    await ben.says("/vote P-1 yes")
-    await ana.says('/member remove @ben "Oops."')
-    await ben.says("/join government")
-    assert (await ben.says("/vote P-1 no")).why is ErrorCode.NOT_ALLOWED
-    await ana.says("/member confirm @ben")
-    assert "Changed: you now vote no." in (await ben.says("/vote P-1 no")).text
+async def test_readmitted_member_can_change_their_vote(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await activate_group(world)
+    await ana.send('/poll open "Adopt?"')
+    await ben.send("/vote P-1 yes")
+    await ana.send('/member remove @ben "Oops."')
+    await ben.send("/join government")
+    assert (await ben.send("/vote P-1 no")).error_code is ErrorCode.NOT_ALLOWED
+    await ana.send("/member confirm @ben")
+    assert "Changed: you now vote no." in (await ben.send("/vote P-1 no")).text
 
 
-async def test_votes_of_who_never_belonged_here_leave_open_polls(world: World) -> None:
-    ana, ben, _, hal, ivo = await with_strangers(world)
-    await ana.says(f'/poll open "Adopt?" {OPEN_FOR_HOURS}')
-    await ana.says('/poll open "In secret?" secret:yes closes:"in 3 days"')
+async def test_votes_of_illegitimate_members_are_removed_from_open_polls(world: World) -> None:
+    ana, ben, _, hal, ivo = await add_two_newcomers(world)
+    await ana.send(f'/poll open "Adopt?" {OPEN_FOR_HOURS}')
+    await ana.send('/poll open "In secret?" secret:yes closes:"in 3 days"')
     closes = world.now + timedelta(days=1)
     for actor, choice in ((ana, "yes"), (ben, "yes"), (hal, "no"), (ivo, "no")):
         for poll in ("P-1", "P-2"):
-            assert (await actor.says(f"/vote {poll} {choice}")).ok
-    assert (await hal.says('/object P-2 "I am many."')).ok
-    removed = await ana.says('/member remove @hal, @ivo "Two accounts of one person." never:yes sure:yes')
+            assert (await actor.send(f"/vote {poll} {choice}")).ok
+    assert (await hal.send('/object P-2 "I am many."')).ok
+    removed = await ana.send('/member remove @hal, @ivo "Two accounts of one person." never:yes sure:yes')
     assert removed.text == "Removed: hal and ivo. “Two accounts of one person.”"
-    assert removed.post() == (
+    assert removed.get_post() == (
         "ana removed hal and ivo, who never belonged here. Open polls are counted without these votes."
     )
     assert "2 of 4 voted" in removed.posts[0]
-    recounted = {fact.get("closes") for fact in await facts(world, "poll.recounted")}
+    recounted = {fact.get("closes") for fact in await list_audit_facts(world, "poll.recounted")}
     assert recounted == {audit_chain.format_timestamp(closes), None}, "a short one gets more time"
-    assert "Yes: 2. No: 0" in (await world.passes(days=1)).outcome()
-    assert "Yes: 2. No: 0" in (await world.passes(days=2)).outcome()
+    assert "Yes: 2. No: 0" in (await world.advance(days=1)).get_poll_outcome()
+    assert "Yes: 2. No: 0" in (await world.advance(days=2)).get_poll_outcome()
 
 
-async def test_nothing_tells_what_a_secret_vote_was_that_is_taken_out(world: World) -> None:
-    ana, _, _, hal, _ = await with_strangers(world)
-    await ana.says('/poll open "Adopt?" secret:yes')
-    await hal.says("/vote P-1 no")
-    before = await entries(world)
-    await ana.says('/member remove @hal, @ivo "Spam." never:yes sure:yes')
-    assert (await entries(world))[len(before) :] == ["member.removed", "member.removed", "poll.recounted"]
+async def test_audit_log_does_not_reveal_whether_a_secret_vote_was_removed(world: World) -> None:
+    ana, _, _, hal, _ = await add_two_newcomers(world)
+    await ana.send('/poll open "Adopt?" secret:yes')
+    await hal.send("/vote P-1 no")
+    before = await list_audit_kinds(world)
+    await ana.send('/member remove @hal, @ivo "Spam." never:yes sure:yes')
+    assert (await list_audit_kinds(world))[len(before) :] == [
+        "member.removed",
+        "member.removed",
+        "poll.recounted",
+    ]
 
 
-async def test_what_has_closed_stays_and_the_coordinator_reads_it(world: World) -> None:
-    ana, ben, _, hal, ivo = await with_strangers(world)
-    await hal.says(f'/poll open "Gold?" {OPEN_FOR_HOURS}')
+async def test_closed_polls_keep_their_result_and_are_reported_to_the_coordinator(world: World) -> None:
+    ana, ben, _, hal, ivo = await add_two_newcomers(world)
+    await hal.send(f'/poll open "Gold?" {OPEN_FOR_HOURS}')
     for actor in (ana, ben, hal, ivo):
-        await actor.says("/vote P-1 yes")
-    await world.passes(hours=5)
-    await ana.says('/member remove @hal "Spam."')
-    removed = await ana.says('/member remove @hal, @ivo "Spam." never:yes sure:yes')
+        await actor.send("/vote P-1 yes")
+    await world.advance(hours=5)
+    await ana.send('/member remove @hal "Spam."')
+    removed = await ana.send('/member remove @hal, @ivo "Spam." never:yes sure:yes')
     assert "P-1 closed with these votes: Passed. Yes: 4. No: 0." in removed.text, (
         "also of who was removed before"
     )
-    assert "Gold?" in (await ana.presses("Ask again")).text
+    assert "Gold?" in (await ana.click("Ask again")).text
 
 
-async def test_what_somebody_posted_is_cancelled_with_them(world: World) -> None:
-    ana, _, _, hal, _ = await with_strangers(world)
-    await hal.says('/poll open "Gold?"')
-    await hal.says('/action "Buy gold" @ana friday')
-    await hal.says('/remind "Gold!" "every day 9:00" to:group')
-    assert (await ana.says('/member remove @hal "Spam." cancel:yes')).ok
-    assert "Cancelled." in (await ana.says("/poll P-1")).text
-    assert "Buy gold" not in (await ana.says("/action list")).text
-    assert not any("Gold!" in post for post in (await world.passes(days=2)).posts)
+async def test_removal_can_cancel_what_the_member_posted(world: World) -> None:
+    ana, _, _, hal, _ = await add_two_newcomers(world)
+    await hal.send('/poll open "Gold?"')
+    await hal.send('/action "Buy gold" @ana friday')
+    await hal.send('/remind "Gold!" "every day 9:00" to:group')
+    assert (await ana.send('/member remove @hal "Spam." cancel:yes')).ok
+    assert "Cancelled." in (await ana.send("/poll P-1")).text
+    assert "Buy gold" not in (await ana.send("/action list")).text
+    assert not any("Gold!" in post for post in (await world.advance(days=2)).posts)
 
 
 @pytest.mark.parametrize("name", ["ben", "eve"])
-async def test_votes_of_members_are_not_taken_out(world: World, name: str) -> None:
+async def test_votes_of_established_or_added_members_cannot_be_removed(world: World, name: str) -> None:
     """Ben has been a member for 30 days, and Eve was added by a coordinator."""
-    ana, *_ = await with_strangers(world)
-    await world.passes(days=30)
-    await ana.says("/member add @eve government")
-    rejected = await ana.says(f'/member remove @{name} "Annoying." never:yes')
-    assert rejected.why is ErrorCode.MALFORMED
+    ana, *_ = await add_two_newcomers(world)
+    await world.advance(days=30)
+    await ana.send("/member add @eve government")
+    rejected = await ana.send(f'/member remove @{name} "Annoying." never:yes')
+    assert rejected.error_code is ErrorCode.MALFORMED
     assert f"The votes of {name} stay." in rejected.text
-    assert (await ana.says(f"/member show @{name}")).ok, "still a member"
+    assert (await ana.send(f"/member show @{name}")).ok, "still a member"
 
 
-async def test_the_window_offers_it_for_strangers_only(world: World) -> None:
-    ana, *_ = await with_strangers(world)
-    await ana.says("/member add @eve government")
+async def test_removal_form_offers_vote_removal_only_for_newcomers(world: World) -> None:
+    ana, *_ = await add_two_newcomers(world)
+    await ana.send("/member add @eve government")
     for name, offered in (("hal", ["cancel", "never"]), ("eve", ["cancel"])):
-        form = await ana.opens(f"/member remove @{name}")
+        form = await ana.open_form(f"/member remove @{name}")
         assert [choice.value for choice in form.fields[-1].choices] == offered

@@ -1,32 +1,30 @@
 """Ballot secrecy, checked against the raw tables before and after a poll closes."""
 
 from __future__ import annotations
+
 from typing import Any
+
 import pytest
 import sqlalchemy as sa
+
 from bot.errors import ErrorCode
-from storage.polls.secret_ballots import SECRET
-from storage.polls.secret_ballots import Cipher
-from storage.polls.secret_ballots import tag
+from storage.polls.secret_ballots import POLL_SECRET, BallotCipher, compute_tag
 from storage.session import UnitOfWork
-from tests.support.database_dump import Cell
-from tests.support.database_dump import holding
-from tests.support.database_dump import tables
-from tests.support.harness import Actor
-from tests.support.harness import World
-from tests.support.scenarios.offices import accept
-from tests.support.scenarios.offices import cast
-from tests.support.scenarios.offices import refuse
-from tests.support.scenarios.poll_group import CIVIL
-from tests.support.scenarios.poll_group import GOVERNMENT
-from tests.support.scenarios.poll_group import PRIVATE
-from tests.support.scenarios.poll_group import entries
-from tests.support.scenarios.poll_group import facts
-from tests.support.scenarios.poll_group import seated
-from tests.support.snapshot import played_once
+from tests.support.database_dump import Cell, dump_database, list_columns_containing
+from tests.support.harness import Actor, World
+from tests.support.scenarios.offices import cast_ballots, send_ok, send_rejected
+from tests.support.scenarios.poll_group import (
+    CIVIL,
+    GOVERNMENT,
+    PRIVATE,
+    create_group_with,
+    list_audit_facts,
+    list_audit_kinds,
+)
+from tests.support.snapshot import cached_setup
 
 OPTIONS = "A | B | C | D | E | F | G | H | I | J | Zanzibar | Quito"
-OPEN = f'/poll open "Where?" options:"{OPTIONS}" secret:yes closes:"in 3 days"'
+OPEN_SECRET_POLL = f'/poll open "Where?" options:"{OPTIONS}" secret:yes closes:"in 3 days"'
 VOTES = {
     "ana": "zanzibar",
     "ben": "quito",
@@ -35,10 +33,10 @@ VOTES = {
     "eve": "zanzibar",
     "fay": "quito",
 }
-STORED = {"zanzibar": "#11", "quito": "#12", "abstain": "abstain"}
+STORED_CHOICES = {"zanzibar": "#11", "quito": "#12", "abstain": "abstain"}
 
 
-def told(cells: list[Cell], stored: str) -> set[tuple[str, str]]:
+def locate_stored_choice(cells: list[Cell], stored: str) -> set[tuple[str, str]]:
     """Return the tables and columns that hold a stored choice, either alone or as a JSON string."""
     return {
         (cell.table, cell.column)
@@ -47,7 +45,7 @@ def told(cells: list[Cell], stored: str) -> set[tuple[str, str]]:
     }
 
 
-def rows(cells: list[Cell], table: str) -> list[dict[str, Any]]:
+def list_table_rows(cells: list[Cell], table: str) -> list[dict[str, Any]]:
     rows: list[dict[str, Any]] = []
     for cell in cells:
         if cell.table == table and cell.row not in rows:
@@ -55,10 +53,10 @@ def rows(cells: list[Cell], table: str) -> list[dict[str, Any]]:
     return rows
 
 
-@played_once
-async def voted(world: World) -> list[Actor]:
+@cached_setup
+async def cast_secret_votes(world: World) -> list[Actor]:
     """Cast six secret ballots, with invalid attempts, changed votes and one retraction along the way."""
-    actors = await seated(
+    actors = await create_group_with(
         world,
         ana=GOVERNMENT,
         ben=GOVERNMENT,
@@ -68,87 +66,95 @@ async def voted(world: World) -> list[Actor]:
         fay=PRIVATE,
         gus=PRIVATE,
     )
-    assert (await actors[0].says(OPEN)).ok
+    assert (await actors[0].send(OPEN_SECRET_POLL)).ok
     by_name = {actor.name: actor for actor in actors}
-    assert not (await by_name["ben"].says("/poll vote P-1 quitoo")).ok
-    assert not (await by_name["ben"].says("/poll vote P-1 quito reason:because")).ok
-    assert not (await by_name["ben"].says("/poll vote P-1 quito unknown:thing")).ok
-    assert not (await by_name["ben"].says("/poll vote P-7 quito")).ok
+    assert not (await by_name["ben"].send("/poll vote P-1 quitoo")).ok
+    assert not (await by_name["ben"].send("/poll vote P-1 quito reason:because")).ok
+    assert not (await by_name["ben"].send("/poll vote P-1 quito unknown:thing")).ok
+    assert not (await by_name["ben"].send("/poll vote P-7 quito")).ok
     for choice in ("quito", "zanzibar"):
-        assert (await by_name["fay"].says(f"/poll vote P-1 {choice}")).ok
+        assert (await by_name["fay"].send(f"/poll vote P-1 {choice}")).ok
     for name, choice in VOTES.items():
-        response = await by_name[name].says(f"/poll vote P-1 {choice}")
+        response = await by_name[name].send(f"/poll vote P-1 {choice}")
         assert response.ok
-    assert (await by_name["gus"].says("/poll vote P-1 quito")).ok
-    assert (await by_name["gus"].says("/poll vote P-1 none")).ok
+    assert (await by_name["gus"].send("/poll vote P-1 quito")).ok
+    assert (await by_name["gus"].send("/poll vote P-1 none")).ok
     return actors
 
 
-async def test_while_a_secret_poll_is_open_no_row_says_who_voted_what(world: World) -> None:
-    await voted(world)
-    cells = await tables(world)
+async def test_no_row_links_a_voter_to_a_choice_while_the_poll_is_open(world: World) -> None:
+    await cast_secret_votes(world)
+    cells = await dump_database(world)
     option_columns = {("poll", "options"), ("audit_entry", "body"), ("handled_request", "reply")}
     for option in ("zanzibar", "quito"):
-        assert holding(cells, option) == option_columns, "only the poll and its opening name the options"
-    (posted,) = [row for row in rows(cells, "handled_request") if "quito" in row["reply"].casefold()]
+        assert list_columns_containing(cells, option) == option_columns, (
+            "only the poll and its opening name the options"
+        )
+    (posted,) = [
+        row for row in list_table_rows(cells, "handled_request") if "quito" in row["reply"].casefold()
+    ]
     assert "Posted:" in posted["reply"], "it confirms the question"
-    (opened,) = [row for row in rows(cells, "audit_entry") if "quito" in row["body"].casefold()]
+    (opened,) = [row for row in list_table_rows(cells, "audit_entry") if "quito" in row["body"].casefold()]
     assert opened["kind"] == "poll.opened"
     for stored in ("#11", "#12"):
-        assert not told(cells, stored)
+        assert not locate_stored_choice(cells, stored)
 
-    box, turnout = rows(cells, "secret_ballot"), rows(cells, "secret_voter")
+    box, turnout = list_table_rows(cells, "secret_ballot"), list_table_rows(cells, "secret_voter")
     assert {frozenset(row) for row in box} == {frozenset({"poll_id", "tag", "choice"})}
     assert {frozenset(row) for row in turnout} == {frozenset({"poll_id", "membership_id", "is_final"})}
     assert len({row["choice"] for row in box}) == len(VOTES), "no two look alike"
     assert len({len(row["choice"]) for row in box}) == 1, "and none tells by its length"
     assert len(turnout) == len(VOTES)
-    assert not rows(cells, "ballot")
+    assert not list_table_rows(cells, "ballot")
     for row in box:
-        assert holding(cells, row["tag"]) == {("secret_ballot", "tag")}
-    assert await entries(world, "P-1") == ["poll.opened"], "there is no entry for a ballot"
+        assert list_columns_containing(cells, row["tag"]) == {("secret_ballot", "tag")}
+    assert await list_audit_kinds(world, "P-1") == ["poll.opened"], "there is no entry for a ballot"
 
 
-async def test_a_tag_is_found_with_the_secret_of_the_poll_and_not_otherwise(world: World) -> None:
-    await voted(world)
-    cells = await tables(world)
-    (secret_row,) = rows(cells, "poll_secret")
-    membership_ids = {row["name"]: row["id"] for row in rows(cells, "membership")}
-    by_tag = {row["tag"]: row["choice"] for row in rows(cells, "secret_ballot")}
-    cipher = Cipher(secret_row["secret"])
+async def test_ballot_is_found_and_decrypted_with_the_polls_secret(world: World) -> None:
+    await cast_secret_votes(world)
+    cells = await dump_database(world)
+    (secret_row,) = list_table_rows(cells, "poll_secret")
+    membership_ids = {row["name"]: row["id"] for row in list_table_rows(cells, "membership")}
+    by_tag = {row["tag"]: row["choice"] for row in list_table_rows(cells, "secret_ballot")}
+    cipher = BallotCipher(secret_row["secret"])
     for name, choice in VOTES.items():
-        voter_tag = tag(secret_row["secret"], membership_ids[name])
-        assert cipher.opened(by_tag.pop(voter_tag), voter_tag) == STORED[choice], "the newest counts"
+        voter_tag = compute_tag(secret_row["secret"], membership_ids[name])
+        assert cipher.decrypt(by_tag.pop(voter_tag), voter_tag) == STORED_CHOICES[choice], "the newest counts"
     assert not by_tag
 
 
-async def test_after_the_close_the_secret_and_the_ballots_are_gone(world: World) -> None:
-    await voted(world)
-    before = await tables(world)
-    (secret_row,) = rows(before, "poll_secret")
-    tags = [row["tag"] for row in rows(before, "secret_ballot")]
-    await world.passes(days=3)
-    after = await tables(world)
-    assert not rows(after, "poll_secret")
-    assert not rows(after, "secret_ballot")
+async def test_closing_deletes_the_secret_and_the_ballots(world: World) -> None:
+    await cast_secret_votes(world)
+    before = await dump_database(world)
+    (secret_row,) = list_table_rows(before, "poll_secret")
+    tags = [row["tag"] for row in list_table_rows(before, "secret_ballot")]
+    await world.advance(days=3)
+    after = await dump_database(world)
+    assert not list_table_rows(after, "poll_secret")
+    assert not list_table_rows(after, "secret_ballot")
     for deleted in (secret_row["secret"], *tags):
-        assert not holding(after, deleted.casefold())
-    assert told(after, "#11") <= {("audit_entry", "body"), ("personal_value", "value"), ("poll", "result")}
-    assert len(rows(after, "secret_voter")) == len(VOTES), "who took part stays known"
+        assert not list_columns_containing(after, deleted.casefold())
+    assert locate_stored_choice(after, "#11") <= {
+        ("audit_entry", "body"),
+        ("personal_value", "value"),
+        ("poll", "result"),
+    }
+    assert len(list_table_rows(after, "secret_voter")) == len(VOTES), "who took part stays known"
 
 
-async def test_a_secret_ballot_is_shown_to_its_voter_until_the_close(world: World) -> None:
-    fay = (await voted(world))[5]
-    assert "You voted Quito." in (await fay.says("/poll P-1")).text
-    await world.passes(days=3)
-    assert "You voted" not in (await fay.says("/poll P-1")).text
+async def test_voter_can_see_their_own_ballot_until_closing(world: World) -> None:
+    fay = (await cast_secret_votes(world))[5]
+    assert "You voted Quito." in (await fay.send("/poll P-1")).text
+    await world.advance(days=3)
+    assert "You voted" not in (await fay.send("/poll P-1")).text
 
 
 async def test_small_stakeholder_groups_are_counted_together(world: World) -> None:
-    await voted(world)
-    message = (await world.passes(days=3)).outcome()
+    await cast_secret_votes(world)
+    message = (await world.advance(days=3)).get_poll_outcome()
     assert "Zanzibar. 3 votes. Quito 2" in message
-    (closed,) = await facts(world, "poll.closed")
+    (closed,) = await list_audit_facts(world, "poll.closed")
     result = closed["result"]
     assert isinstance(result, dict)
     assert all(line["counts"] == "withheld" for line in result["lines"] if line["voted"])
@@ -156,84 +162,86 @@ async def test_small_stakeholder_groups_are_counted_together(world: World) -> No
     assert sum(count["ballots"] for count in result["merged"]["counts"]) == len(VOTES)
 
 
-async def test_withdrawing_a_secret_poll_destroys_it_without_a_count(world: World) -> None:
-    actors = await voted(world)
-    assert (await actors[0].says('/poll withdraw P-1 "asked too early"')).ok
-    assert (await actors[0].says("/undo")).ok, "its votes are kept for an hour"
-    assert (await actors[0].says('/poll withdraw P-1 "asked too early"')).ok
-    await world.passes(hours=1)
-    cells = await tables(world)
-    assert not rows(cells, "secret_ballot")
-    assert not rows(cells, "poll_secret")
-    assert await facts(world, "poll.withdrawn") == [{}, {}]
-    assert not told(cells, "#11")
+async def test_canceling_deletes_secret_ballots_without_a_tally(world: World) -> None:
+    actors = await cast_secret_votes(world)
+    assert (await actors[0].send('/poll withdraw P-1 "asked too early"')).ok
+    assert (await actors[0].send("/undo")).ok, "its votes are kept for an hour"
+    assert (await actors[0].send('/poll withdraw P-1 "asked too early"')).ok
+    await world.advance(hours=1)
+    cells = await dump_database(world)
+    assert not list_table_rows(cells, "secret_ballot")
+    assert not list_table_rows(cells, "poll_secret")
+    assert await list_audit_facts(world, "poll.withdrawn") == [{}, {}]
+    assert not locate_stored_choice(cells, "#11")
 
 
-async def test_amending_a_secret_poll_forgets_its_ballots(world: World) -> None:
-    actors = await voted(world)
-    assert (await actors[0].says("/poll amend P-1 question:When?")).ok
-    cells = await tables(world)
-    assert not rows(cells, "secret_ballot")
-    assert not rows(cells, "secret_voter")
-    assert len(rows(cells, "poll_secret")) == 1
+async def test_editing_deletes_secret_ballots(world: World) -> None:
+    actors = await cast_secret_votes(world)
+    assert (await actors[0].send("/poll amend P-1 question:When?")).ok
+    cells = await dump_database(world)
+    assert not list_table_rows(cells, "secret_ballot")
+    assert not list_table_rows(cells, "secret_voter")
+    assert len(list_table_rows(cells, "poll_secret")) == 1
 
 
-async def test_the_ballot_box_keeps_no_order_of_its_own(world: World) -> None:
+async def test_secret_ballot_table_keeps_no_insertion_order(world: World) -> None:
     """Row ids would reveal the order in which the ballots were cast."""
     if not world.url.startswith("sqlite"):
         pytest.skip("PostgreSQL has no tables without row numbers")
-    await voted(world)
+    await cast_secret_votes(world)
 
     def read_schema(tx: UnitOfWork) -> list[tuple[str, str]]:
         master = sa.table("sqlite_master", sa.column("name", sa.String), sa.column("sql", sa.String))
         return list(tx.exec(sa.select(master.c.name, master.c.sql)))
 
-    ddl = dict(await world.reads(read_schema))
+    ddl = dict(await world.read_db(read_schema))
     for name in ("secret_voter", "secret_ballot"):
         assert "WITHOUT ROWID" in ddl[name]
-    tags = [row["tag"] for row in rows(await tables(world), "secret_ballot")]
+    tags = [row["tag"] for row in list_table_rows(await dump_database(world), "secret_ballot")]
     assert tags == sorted(tags)
 
 
-async def test_where_small_stakeholder_groups_must_agree_a_secret_poll_only_advises(world: World) -> None:
-    people = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=CIVIL, dan=PRIVATE)
+async def test_secret_poll_must_be_non_binding_if_small_stakeholder_groups_need_a_majority(
+    world: World,
+) -> None:
+    people = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=CIVIL, dan=PRIVATE)
     ana = people[0]
-    await ana.says("/group charter propose balanced")
-    rejected = await ana.says('/poll "Adopt?" secret:yes closes:"in 3 days"')
+    await ana.send("/group charter propose balanced")
+    rejected = await ana.send('/poll "Adopt?" secret:yes closes:"in 3 days"')
     assert "A secret poll can only advise here." in rejected.text
-    response = await ana.presses("Post as advisory")
-    assert "needs a majority" not in response.post()
+    response = await ana.click("Post as advisory")
+    assert "needs a majority" not in response.get_post()
     merged_notice = "private sector, civil society and government are counted together."
-    assert merged_notice in " ".join((await ana.says("/poll show P-1")).text.split())
+    assert merged_notice in " ".join((await ana.send("/poll show P-1")).text.split())
     for actor, choice in zip(people, ("yes", "yes", "yes", "no"), strict=True):
-        assert (await actor.says(f"/vote P-1 {choice}")).ok
-    await world.passes(days=3)
-    minutes = (await ana.says("/poll show P-1 part:minutes")).text
+        assert (await actor.send(f"/vote P-1 {choice}")).ok
+    await world.advance(days=3)
+    minutes = (await ana.send("/poll show P-1 part:minutes")).text
     assert "was needed. government, private sector and civil society are counted together." in minutes
 
 
-async def test_where_the_secret_is_lost_everybody_votes_again(world: World) -> None:
+async def test_lost_secret_asks_everyone_to_vote_again(world: World) -> None:
     """This happens if a PostgreSQL server crashes and the key file is also lost."""
-    fay = (await voted(world))[5]
-    await world.app.store.write(lambda tx: tx.exec(sa.delete(SECRET)).rowcount)
-    assert (await fay.says("/poll vote P-1 quito")).why is ErrorCode.BUSY
-    await world.restarts()
-    assert "Votes were lost on Tue 1 Dec. Please vote again." in (await world.passes(minutes=1)).post()
-    assert (await fay.says("/poll vote P-1 quito")).ok
-    message = " ".join((await world.passes(days=4)).post().split())
+    fay = (await cast_secret_votes(world))[5]
+    await world.app.store.write(lambda tx: tx.exec(sa.delete(POLL_SECRET)).rowcount)
+    assert (await fay.send("/poll vote P-1 quito")).error_code is ErrorCode.BUSY
+    await world.restart()
+    assert "Votes were lost on Tue 1 Dec. Please vote again." in (await world.advance(minutes=1)).get_post()
+    assert (await fay.send("/poll vote P-1 quito")).ok
+    message = " ".join((await world.advance(days=4)).get_post().split())
     assert "after a new vote: Where?" in message
 
 
-async def test_a_voter_who_is_left_alone_has_a_day_to_withdraw(world: World) -> None:
+async def test_voters_get_a_day_to_retract_after_others_are_removed(world: World) -> None:
     """Otherwise a coordinator could infer a vote from the result by removing all other voters."""
-    ana, ben, chi, dan = world.people("ana", "ben", "chi", "dan")
-    await accept(ana, '/group create "Steering" stakeholders:none')
+    ana, ben, chi, dan = world.get_actors("ana", "ben", "chi", "dan")
+    await send_ok(ana, '/group create "Steering" stakeholders:none')
     for newcomer in (ben, chi, dan):
-        await accept(newcomer, "/join")
-    await accept(ana, '/poll "Dismiss the editor?" secret:yes closes:"in 1 hour"')
-    await cast("P-1", "no", ana, ben, chi, dan)
-    removed = await accept(ana, '/member remove @chi @dan "Strangers" never:yes sure:yes')
+        await send_ok(newcomer, "/join")
+    await send_ok(ana, '/poll "Dismiss the editor?" secret:yes closes:"in 1 hour"')
+    await cast_ballots("P-1", "no", ana, ben, chi, dan)
+    removed = await send_ok(ana, '/member remove @chi @dan "Strangers" never:yes sure:yes')
     assert any("chi" in post and "dan" in post for post in removed.posts)
-    await refuse(ana, "/poll close P-1")
-    await world.passes(hours=23)
-    await accept(ben, "/vote P-1 none")
+    await send_rejected(ana, "/poll close P-1")
+    await world.advance(hours=23)
+    await send_ok(ben, "/vote P-1 none")

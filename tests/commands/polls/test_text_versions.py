@@ -6,216 +6,216 @@ import pytest
 
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
-from commands.polls.rules.spelling import corrected_answers, corrections
+from commands.polls.rules.spelling import find_option_corrections, find_spelling_corrections
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import entries, four
-from tests.support.scenarios.public_comment import public
-from tests.support.scenarios.text_versions import KEEP, PUBLISH, votes
+from tests.support.scenarios.poll_group import create_group_of_four, list_audit_kinds
+from tests.support.scenarios.public_comment import create_public_group
+from tests.support.scenarios.text_versions import KEEP, PUBLISH, count_current_votes
 
 
-async def test_who_has_voted_is_told_what_changed_and_when_their_text_is_back(world: World) -> None:
-    ana, ben, cleo, dan = await four(world)
-    await ana.says(f'/poll "{KEEP}" text:"It costs nothing."')
-    assert (await ben.says("/vote P-1 yes")).text.endswith(KEEP), "a typed vote repeats the question"
-    await ana.says(f'/poll P-1 edit "{PUBLISH}"')
-    await cleo.says("/vote P-1 yes")
-    await ana.says('/poll P-1 edit text:"It costs much."')
-    (message,) = (await world.passes(days=1)).told("ben")
+async def test_voter_is_told_what_changed_and_when_their_version_is_restored(world: World) -> None:
+    ana, ben, cleo, dan = await create_group_of_four(world)
+    await ana.send(f'/poll "{KEEP}" text:"It costs nothing."')
+    assert (await ben.send("/vote P-1 yes")).text.endswith(KEEP), "a typed vote repeats the question"
+    await ana.send(f'/poll P-1 edit "{PUBLISH}"')
+    await cleo.send("/vote P-1 yes")
+    await ana.send('/poll P-1 edit text:"It costs much."')
+    (message,) = (await world.advance(days=1)).list_dms("ben")
     assert f"The question was: “{KEEP}”\nThe background changed." in message
-    inbox = (await cleo.says("/me")).text
+    inbox = (await cleo.send("/me")).text
     assert ("The background changed." in inbox, "The question was" in inbox) == (True, False)
 
-    await dan.says("/vote P-1 no")
-    restored = await ana.says(f'/poll P-1 edit "{KEEP}" text:"It costs nothing."')
+    await dan.send("/vote P-1 no")
+    restored = await ana.send(f'/poll P-1 edit "{KEEP}" text:"It costs nothing."')
     assert "1 person who voted is asked to vote again. 1 person answered this text before." in restored.text
-    assert "It is an earlier text, and its votes count again." in restored.post()
-    (message,) = (await world.passes(days=2)).told("ben")
+    assert "It is an earlier text, and its votes count again." in restored.get_post()
+    (message,) = (await world.advance(days=2)).list_dms("ben")
     assert "Your vote counts.\nThe text that you answered is back." in message
-    assert (await ben.says("/vote P-1 yes")).text.startswith("Your vote is already yes.")
-    assert KEEP not in (await ben.says("/me")).text
-    assert await votes(ana) == 1
+    assert (await ben.send("/vote P-1 yes")).text.startswith("Your vote is already yes.")
+    assert KEEP not in (await ben.send("/me")).text
+    assert await count_current_votes(ana) == 1
 
 
-async def test_a_window_is_for_the_answers_that_it_showed(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll "Where?" Geneva, Nairobi, Lima method:ranked')
-    await ben.says('/vote P-1 "Geneva > Lima"')
-    stale_form = await ben.opens("/vote P-1")
-    await ana.says('/poll P-1 edit options:"Lima, Nairobi, Geneva"')
-    await ana.presses("Change answers")
-    assert (await ben.fills(stale_form, **{"choice 1": "#1"})).why is ErrorCode.CONFLICT
-    assert not any(field.value for field in (await ben.opens("/vote P-1")).fields), (
+async def test_ballot_form_is_rejected_after_the_options_change(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Where?" Geneva, Nairobi, Lima method:ranked')
+    await ben.send('/vote P-1 "Geneva > Lima"')
+    stale_form = await ben.open_form("/vote P-1")
+    await ana.send('/poll P-1 edit options:"Lima, Nairobi, Geneva"')
+    await ana.click("Change answers")
+    assert (await ben.submit_form(stale_form, **{"choice 1": "#1"})).error_code is ErrorCode.CONFLICT
+    assert not any(field.value for field in (await ben.open_form("/vote P-1")).fields), (
         "his first is Lima's place now"
     )
-    await ben.says("/vote")
-    await ana.says('/poll P-1 edit text:"Lima is full."')
-    assert "The question changed after you voted." in (await ben.presses("Rank answers")).text
-    assert await votes(ana) == 0
+    await ben.send("/vote")
+    await ana.send('/poll P-1 edit text:"Lima is full."')
+    assert "The question changed after you voted." in (await ben.click("Rank answers")).text
+    assert await count_current_votes(ana) == 0
 
 
-async def test_a_vote_that_waits_for_its_voter_to_join_is_for_the_text_of_then(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says(f'/poll "{KEEP}"')
-    zoe = world.person("zoe")
-    await zoe.says("/vote P-1 yes")
-    await ana.says(f'/poll P-1 edit "{PUBLISH}"')
-    assert "The question has just changed." in (await zoe.presses("Government")).text
-    assert await votes(ana) == 0
+async def test_pending_vote_of_a_non_member_is_not_cast_after_an_edit(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send(f'/poll "{KEEP}"')
+    zoe = world.get_actor("zoe")
+    await zoe.send("/vote P-1 yes")
+    await ana.send(f'/poll P-1 edit "{PUBLISH}"')
+    assert "The question has just changed." in (await zoe.click("Government")).text
+    assert await count_current_votes(ana) == 0
 
 
-async def test_nobody_hides_a_call_by_cancelling_it_until_it_is_too_late_to_object(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says(f'/call "{PUBLISH}" closes:"in 2 days"')
-    await world.passes(hours=45)
+async def test_call_cannot_be_hidden_by_repeated_cancellation(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send(f'/call "{PUBLISH}" closes:"in 2 days"')
+    await world.advance(hours=45)
     for is_back in (True, False):
-        await ana.says("/poll P-1 cancel")
-        await world.passes(minutes=55)
-        assert (await ana.says("/poll P-1 reopen")).ok == is_back
+        await ana.send("/poll P-1 cancel")
+        await world.advance(minutes=55)
+        assert (await ana.send("/poll P-1 reopen")).ok == is_back
 
 
 @pytest.mark.parametrize("step", ['edit "Fire her?" spelling:yes', "cancel"])
-async def test_more_time_is_not_undone_after_what_needed_it(world: World, step: str) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll "Hire her?"')
-    await ben.says("/vote P-1 yes")
-    await ana.says("/member role @ben facilitator")
-    await world.passes(days=6, hours=23)
-    await ana.says('/poll P-1 until "in 9 days" "It came late"')
-    assert (await ben.says(f"/poll P-1 {step}")).ok
-    await ben.says("/poll P-1 reopen")
-    assert "It has changed since." in (await ana.presses("Undo")).text
+async def test_extension_cannot_be_undone_after_a_change_that_relied_on_it(world: World, step: str) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Hire her?"')
+    await ben.send("/vote P-1 yes")
+    await ana.send("/member role @ben facilitator")
+    await world.advance(days=6, hours=23)
+    await ana.send('/poll P-1 until "in 9 days" "It came late"')
+    assert (await ben.send(f"/poll P-1 {step}")).ok
+    await ben.send("/poll P-1 reopen")
+    assert "It has changed since." in (await ana.click("Undo")).text
 
 
-async def test_a_call_tells_of_an_edit_though_all_were_silent(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/call "Keep teh data secret"')
-    assert "changed" not in (await ana.says(f'/poll P-1 edit "{KEEP}"')).post()
-    await world.passes(days=1)
-    assert "The question changed" in (await ana.says(f'/poll P-1 edit "{PUBLISH}"')).post()
+async def test_call_shows_an_edit_notice_even_without_votes(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/call "Keep teh data secret"')
+    assert "changed" not in (await ana.send(f'/poll P-1 edit "{KEEP}"')).get_post()
+    await world.advance(days=1)
+    assert "The question changed" in (await ana.send(f'/poll P-1 edit "{PUBLISH}"')).get_post()
 
 
-async def test_nobody_edits_what_a_meeting_agreed_on(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/meet "in 2 hours"')
-    await world.passes(hours=2, minutes=1)
-    assert (await ana.says(f'/meeting decide "{KEEP}"')).ok
-    await world.passes(hours=1)
+async def test_text_agreed_in_a_meeting_cannot_be_edited(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/meet "in 2 hours"')
+    await world.advance(hours=2, minutes=1)
+    assert (await ana.send(f'/meeting decide "{KEEP}"')).ok
+    await world.advance(hours=1)
     for line in (f'edit "{PUBLISH}"', f'translate english "{PUBLISH}"'):
-        assert (await ana.says(f"/poll P-1 {line}")).text.startswith("A meeting agreed on these words.")
+        assert (await ana.send(f"/poll P-1 {line}")).text.startswith("A meeting agreed on these words.")
 
 
 # Translations
 
 
-async def test_a_translation_that_goes_takes_the_votes_of_its_readers_only(world: World) -> None:
-    ana, ben, cleo, dan = await four(world)
+async def test_removing_a_translation_voids_only_its_readers_votes(world: World) -> None:
+    ana, ben, cleo, dan = await create_group_of_four(world)
     for french_reader in (ben, dan):
-        await french_reader.says("/settings français")
-    await ana.says(f'/poll "{PUBLISH}"')
-    await dan.says("/vote P-1 non")  # Cast before any translation exists.
+        await french_reader.send("/settings français")
+    await ana.send(f'/poll "{PUBLISH}"')
+    await dan.send("/vote P-1 non")  # Cast before any translation exists.
     expected = '/poll P-1 translate french "Garder les données secrètes"'
-    await ana.says(expected)
-    await ben.says("/vote P-1 oui")
-    await cleo.says("/vote")
-    assert "1 person who voted is asked to vote again." in (await ana.presses("Undo")).text
-    assert (await cleo.presses("Yes")).ok, "nothing has changed for her"
-    assert await votes(ana) == 2
-    assert "français" in (await ben.says("/me")).text
+    await ana.send(expected)
+    await ben.send("/vote P-1 oui")
+    await cleo.send("/vote")
+    assert "1 person who voted is asked to vote again." in (await ana.click("Undo")).text
+    assert (await cleo.click("Yes")).ok, "nothing has changed for her"
+    assert await count_current_votes(ana) == 2
+    assert "français" in (await ben.send("/me")).text
 
-    assert "That counts again." in (await ana.says(expected)).text
-    await ana.says('/poll P-1 translate french "Publier les données"')
-    assert await votes(ana) == 2
-    await ben.says("/vote P-1 non")
-    await world.passes(days=6, hours=1)
-    assert "That is too soon" in (await ana.says("/poll P-1 translate french question:-")).text, (
+    assert "That counts again." in (await ana.send(expected)).text
+    await ana.send('/poll P-1 translate french "Publier les données"')
+    assert await count_current_votes(ana) == 2
+    await ben.send("/vote P-1 non")
+    await world.advance(days=6, hours=1)
+    assert "That is too soon" in (await ana.send("/poll P-1 translate french question:-")).text, (
         "nobody drops votes late"
     )
 
 
-async def test_a_translation_on_the_card_is_read_by_everybody(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ben.says("/settings español")
-    await ana.says('/poll "Publier les données"')
-    card = (await ana.says(f'/poll P-1 translate english "{KEEP}"')).post()
+async def test_changing_the_translation_on_the_card_voids_all_votes(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ben.send("/settings español")
+    await ana.send('/poll "Publier les données"')
+    card = (await ana.send(f'/poll P-1 translate english "{KEEP}"')).get_post()
     assert "Translated from: “Publier les données”" in " ".join(card.split())
-    await ana.says('/poll P-1 translate spanish "Publicar los datos"')
-    await ben.presses("Yes", on="P-1")
-    await ana.says(f'/poll P-1 translate english "{PUBLISH}"')
-    assert await votes(ana) == 0
-    await world.passes(days=6, hours=1)
-    assert "That is too soon" in (await ana.says(f'/poll P-1 translate english "{KEEP}"')).text
+    await ana.send('/poll P-1 translate spanish "Publicar los datos"')
+    await ben.click("Yes", on="P-1")
+    await ana.send(f'/poll P-1 translate english "{PUBLISH}"')
+    assert await count_current_votes(ana) == 0
+    await world.advance(days=6, hours=1)
+    assert "That is too soon" in (await ana.send(f'/poll P-1 translate english "{KEEP}"')).text
 
 
-async def test_no_other_text_comes_on_the_card_with_another_language_of_the_group(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says(f'/poll "{PUBLISH}"')
-    await ana.says('/poll P-1 translate french "Garder les données secrètes"')
-    assert "Voters would read another text of P-1." in (await ana.says("/group set language:fr")).text
-    assert (await ana.says("/poll P-1 cancel")).ok
-    assert not (await ana.says("/group set language:fr")).ok, "it can open again"
-    await world.passes(hours=1)
-    assert (await ana.says("/group set language:fr")).ok
+async def test_group_language_cannot_change_the_text_of_an_open_poll(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send(f'/poll "{PUBLISH}"')
+    await ana.send('/poll P-1 translate french "Garder les données secrètes"')
+    assert "Voters would read another text of P-1." in (await ana.send("/group set language:fr")).text
+    assert (await ana.send("/poll P-1 cancel")).ok
+    assert not (await ana.send("/group set language:fr")).ok, "it can open again"
+    await world.advance(hours=1)
+    assert (await ana.send("/group set language:fr")).ok
 
 
-async def test_secret_votes_keep_no_language(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll "Adpot the draft?" secret:yes')
-    await ana.says('/poll P-1 translate french "Adopter ?"')
-    await ben.says("/vote P-1 yes")
-    assert (await ana.presses("Undo")).text.startswith("People have answered what they read.")
-    await ana.says('/poll P-1 edit "Adopt the draft?" spelling:yes')
-    assert await votes(ana) == 1
-    assert "“Adpot” is now “Adopt”" in (await ben.says("/me")).text
-    await ana.says('/poll P-1 edit "Reject the draft?"')
-    assert "The question was: “Adopt the draft?”" in (await ben.says("/me")).text
-    await ana.says('/poll P-1 edit "Adopt the draft?"')
-    assert await votes(ana) == 0, "they are gone for good"
+async def test_secret_votes_are_not_tied_to_a_language_or_restored(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Adpot the draft?" secret:yes')
+    await ana.send('/poll P-1 translate french "Adopter ?"')
+    await ben.send("/vote P-1 yes")
+    assert (await ana.click("Undo")).text.startswith("People have answered what they read.")
+    await ana.send('/poll P-1 edit "Adopt the draft?" spelling:yes')
+    assert await count_current_votes(ana) == 1
+    assert "“Adpot” is now “Adopt”" in (await ben.send("/me")).text
+    await ana.send('/poll P-1 edit "Reject the draft?"')
+    assert "The question was: “Adopt the draft?”" in (await ben.send("/me")).text
+    await ana.send('/poll P-1 edit "Adopt the draft?"')
+    assert await count_current_votes(ana) == 0, "they are gone for good"
 
 
 # Spelling corrections
 
 
-async def test_a_correction_keeps_the_votes_and_everybody_sees_it(world: World) -> None:
-    people = await four(world)
+async def test_spelling_correction_keeps_votes_and_is_announced(world: World) -> None:
+    people = await create_group_of_four(world)
     ana, ben, *_ = people
-    await ana.says('/poll "Hire the auditor?"')
+    await ana.send('/poll "Hire the auditor?"')
     for voter in people:
-        await voter.says("/vote P-1 yes")
-    await ana.presses("Edit")
-    form = world.answer
+        await voter.send("/vote P-1 yes")
+    await ana.click("Edit")
+    form = world.last_response
     assert isinstance(form, Form)
-    response = await ana.fills(form, **{"question": "Fire the auditor?", "+spelling": "spelling"})
+    response = await ana.submit_form(form, **{"question": "Fire the auditor?", "+spelling": "spelling"})
     assert "4 people have answered. That stays, and they are told." in response.text
-    assert "Spelling corrected Tue 1 Dec. Votes were kept." in response.post()
-    assert (await ana.says("/poll P-1 close")).text.startswith(
+    assert "Spelling corrected Tue 1 Dec. Votes were kept." in response.get_post()
+    assert (await ana.send("/poll P-1 close")).text.startswith(
         "The spelling was corrected. Voters can check it"
     )
-    (message,) = (await world.passes(days=1)).told("ben")
+    (message,) = (await world.advance(days=1)).list_dms("ben")
     assert "The spelling was corrected: “Hire” is now “Fire”." in message
-    assert (await ben.presses("No")).text.startswith("Changed: you now vote no.")
+    assert (await ben.click("No")).text.startswith("Changed: you now vote no.")
 
     # The second edit only looks small because of the earlier correction.
     for further in ("Do not fire the auditor?", "Firm the auditor?"):
-        prompt = await ana.says(f'/poll P-1 edit "{further}" spelling:yes')
+        prompt = await ana.send(f'/poll P-1 edit "{further}" spelling:yes')
         assert prompt.text.startswith("This changes more than the spelling.")
-    await world.passes(days=5, hours=1)
-    assert "That is too soon" in (await ana.says('/poll P-1 edit "Hire the auditor?" spelling:yes')).text
-    await world.passes(days=1)
-    details = (await ben.says("/poll P-1")).text
+    await world.advance(days=5, hours=1)
+    assert "That is too soon" in (await ana.send('/poll P-1 edit "Hire the auditor?" spelling:yes')).text
+    await world.advance(days=1)
+    details = (await ben.send("/poll P-1")).text
     assert "Yes: 3. No: 1." in details
     assert "Tue 1 Dec, ana: The spelling was corrected: “Hire” is now “Fire”.\nVotes were kept." in details
-    assert "poll.corrected" in await entries(world, "P-1")
+    assert "poll.corrected" in await list_audit_kinds(world, "P-1")
 
 
-async def test_more_than_the_spelling_is_saved_as_an_edit(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says(f'/poll "{KEEP}"')
-    await ben.says("/vote")
-    await ana.says(f'/poll P-1 edit "{KEEP}s" spelling:yes')
-    assert (await ben.presses("Yes")).why is ErrorCode.CONFLICT, "without votes there is nothing to keep"
-    await ben.presses("Yes")
-    await ana.says(f'/poll P-1 edit "{PUBLISH}" spelling:yes')
-    assert "1 person who voted is asked to vote again." in (await ana.presses("Save and ask again")).text
+async def test_substantive_correction_is_saved_as_an_edit(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send(f'/poll "{KEEP}"')
+    await ben.send("/vote")
+    await ana.send(f'/poll P-1 edit "{KEEP}s" spelling:yes')
+    assert (await ben.click("Yes")).error_code is ErrorCode.CONFLICT, "without votes there is nothing to keep"
+    await ben.click("Yes")
+    await ana.send(f'/poll P-1 edit "{PUBLISH}" spelling:yes')
+    assert "1 person who voted is asked to vote again." in (await ana.click("Save and ask again")).text
 
 
 @pytest.mark.parametrize(
@@ -240,34 +240,36 @@ async def test_more_than_the_spelling_is_saved_as_an_edit(world: World) -> None:
         ("Ana pays Ben", "Ben pays Ana", False),
     ],
 )
-def test_what_is_only_spelling(before: str, after: str, is_spelling: bool) -> None:
-    assert (corrections(before, after) is not None) == is_spelling
+def test_spelling_changes_are_distinguished_from_changes_of_meaning(
+    before: str, after: str, is_spelling: bool
+) -> None:
+    assert (find_spelling_corrections(before, after) is not None) == is_spelling
 
 
-def test_no_answer_is_corrected_into_another_one() -> None:
-    assert corrected_answers(("Genva", "Lima"), ("Geneva", "Lima")) == [("Genva", "Geneva")]
-    assert corrected_answers(("Ana", "Ann"), ("Ann", "Ana")) is None
+def test_option_cannot_be_corrected_into_another_option() -> None:
+    assert find_option_corrections(("Genva", "Lima"), ("Geneva", "Lima")) == [("Genva", "Geneva")]
+    assert find_option_corrections(("Ana", "Ann"), ("Ann", "Ana")) is None
 
 
 # Sign-on letters
 
 
-async def test_a_signature_is_for_the_letter_that_was_read(world: World) -> None:
-    ana, ben = await public(world)
-    await ana.says('/call "Keep teh net open" asks:signatures')
-    await ben.says('/poll sign P-1 organisation "The Harbour Co-operative of the Northern Islands"')
-    await ana.says('/poll P-1 edit "Keep the net open" spelling:yes')
-    assert "Signed: 1 organisation" in (await ana.says("/poll P-1")).text
-    assert "“teh” is now “the”.\nYour signature counts." in (await ben.says("/me")).text
-    zoe = world.person("zoe")
-    await zoe.presses("Sign", on="P-1")
-    form = world.answer
+async def test_signature_counts_only_for_the_letter_that_was_read(world: World) -> None:
+    ana, ben = await create_public_group(world)
+    await ana.send('/call "Keep teh net open" asks:signatures')
+    await ben.send('/poll sign P-1 organisation "The Harbour Co-operative of the Northern Islands"')
+    await ana.send('/poll P-1 edit "Keep the net open" spelling:yes')
+    assert "Signed: 1 organisation" in (await ana.send("/poll P-1")).text
+    assert "“teh” is now “the”.\nYour signature counts." in (await ben.send("/me")).text
+    zoe = world.get_actor("zoe")
+    await zoe.click("Sign", on="P-1")
+    form = world.last_response
     assert isinstance(form, Form)
-    await ana.says('/poll P-1 edit "Close the net"')
-    assert (await zoe.fills(form, whom="myself")).text.startswith("The letter has just changed.")
-    assert "Nobody has signed yet." in (await ana.says("/poll P-1")).text
-    assert "The question was: “Keep the net open”" in (await ben.says("/me")).text
-    await ana.says('/poll P-1 edit "Close the harbour"')
-    assert not (await ben.presses("Sign again")).ok
-    await ben.says("/me")
-    assert "You signed for The Harbour Co-operative" in (await ben.presses("Sign again")).text
+    await ana.send('/poll P-1 edit "Close the net"')
+    assert (await zoe.submit_form(form, whom="myself")).text.startswith("The letter has just changed.")
+    assert "Nobody has signed yet." in (await ana.send("/poll P-1")).text
+    assert "The question was: “Keep the net open”" in (await ben.send("/me")).text
+    await ana.send('/poll P-1 edit "Close the harbour"')
+    assert not (await ben.click("Sign again")).ok
+    await ben.send("/me")
+    assert "You signed for The Harbour Co-operative" in (await ben.click("Sign again")).text

@@ -10,52 +10,52 @@ import pytest
 
 from bot.app import count
 from bot.errors import ErrorCode
-from bot.models.random_draw import key_of
-from tests.support.database_dump import tables
+from bot.models.random_draw import make_draw_key
+from tests.support.database_dump import dump_database
 from tests.support.harness import Actor, World
 from tests.support.scenarios.poll_group import (
     CIVIL,
     GOVERNMENT,
     PRIVATE,
-    entries,
-    facts,
-    four,
-    in_a_row,
-    seated,
+    create_group_of_four,
+    create_group_with,
+    list_audit_facts,
+    list_audit_kinds,
+    send_batch,
 )
-from tests.support.snapshot import played_once
+from tests.support.snapshot import cached_setup
 
 ELECTION = '/poll open "Who speaks for us?" method:ranked options:"Amina | Boris | Chen"'
 CHOICE = '/poll open "Where do we meet?" options:"Geneva | Nairobi | Montevideo"'
 ANNOUNCE = '/poll draw P-1 "EuroMillions of friday | DAX of friday"'
 VALUES = ("3 7 21 30", "9319.5")
-NUMBERS = f'/poll draw P-1 "{VALUES[0]} | {VALUES[1]}"'
+ENTER_NUMBERS = f'/poll draw P-1 "{VALUES[0]} | {VALUES[1]}"'
 
 
-@played_once
-async def tied(world: World, asked: str = ELECTION) -> dict[str, Actor]:
+@cached_setup
+async def close_tied_poll(world: World, command: str = ELECTION) -> dict[str, Actor]:
     """Close a poll with two votes for each of its first two options. Ana coordinates and Ben facilitates."""
-    people = {actor.name: actor for actor in await four(world)}
-    assert (await people["ana"].says("/member role @ben facilitator")).ok
-    opened = await people["ana"].says(asked)
+    people = {actor.name: actor for actor in await create_group_of_four(world)}
+    assert (await people["ana"].send("/member role @ben facilitator")).ok
+    opened = await people["ana"].send(command)
     assert opened.ok, opened.text
-    choices = ("1 > 2", "2 > 1", "1", "2") if "ranked" in asked else "1212"
-    await in_a_row(
+    choices = ("1 > 2", "2 > 1", "1", "2") if "ranked" in command else "1212"
+    await send_batch(
         world, zip(people.values(), (f"/poll vote P-1 {choice}" for choice in choices), strict=True)
     )
-    assert (await world.passes(days=7)).post().startswith("Tie: ")
+    assert (await world.advance(days=7)).get_post().startswith("Tie: ")
     return people
 
 
-async def test_who_is_elected_before_the_tie_is_told(world: World) -> None:
-    people = await four(world)
-    await people[0].says(f"{ELECTION} rule:scottish-stv seats:2")
+async def test_outcome_names_candidates_elected_before_the_tie(world: World) -> None:
+    people = await create_group_of_four(world)
+    await people[0].send(f"{ELECTION} rule:scottish-stv seats:2")
     for voter, line in zip(people, ("vote P-1 1", "vote P-1 1", "vote P-1 2", "vote 3 2"), strict=True):
-        assert (await voter.says(f"/{line}")).ok, line
-    assert "Boris, Chen. Elected already: Amina." in (await world.passes(days=7)).outcome()
+        assert (await voter.send(f"/{line}")).ok, line
+    assert "Boris, Chen. Elected already: Amina." in (await world.advance(days=7)).get_poll_outcome()
 
 
-def repeated(pool: list[str], folder: Path, out: object) -> list[str]:
+def repeat_draw_with_cli(pool: list[str], folder: Path, out: object) -> list[str]:
     """Return the order that `convenor draw` produces."""
     (folder / "pool.txt").write_text("\n".join(pool), encoding="utf-8")
     parser = ArgumentParser(prog="convenor")
@@ -63,71 +63,71 @@ def repeated(pool: list[str], folder: Path, out: object) -> list[str]:
     count.add_arguments("draw", draw)
     sources = [word for value in VALUES for word in ("--source", value)]
     arguments = ["draw", "--pool", str(folder / "pool.txt"), *sources, "--pick", str(len(pool)), "--json"]
-    assert count.run(parser.parse_args(arguments)) == 0
+    assert count.run_subcommand(parser.parse_args(arguments)) == 0
     data = json.loads(out.readouterr().out)  # type: ignore[attr-defined]
     return [pool[pick["selected"] - 1] for pick in data["picks"]]
 
 
 @pytest.mark.parametrize("rule", ["irv", "schulze", "scottish-stv"])
 @pytest.mark.parametrize("drawer", ["ana", "ben"])
-async def test_whoever_draws_the_same_is_drawn(
+async def test_draw_is_reproducible_whoever_performs_it(
     world: World,
     rule: str,
     drawer: str,
     tmp_path_factory: pytest.TempPathFactory,
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    people = await tied(world, f"{ELECTION} rule:{rule}")
-    response = await people[drawer].says(ANNOUNCE)
+    people = await close_tied_poll(world, f"{ELECTION} rule:{rule}")
+    response = await people[drawer].send(ANNOUNCE)
     assert response.ok, response.text
-    assert "A draw will break the tie: Who speaks for us?" in response.post()
-    assert "Answers: 1 Amina, 2 Boris and 3 Chen" in response.post()
-    assert "EuroMillions of friday and DAX of friday" in response.post()
-    await world.passes(days=3)
-    await world.restarts()
-    response = await people[drawer].says(NUMBERS)
+    assert "A draw will break the tie: Who speaks for us?" in response.get_post()
+    assert "Answers: 1 Amina, 2 Boris and 3 Chen" in response.get_post()
+    assert "EuroMillions of friday and DAX of friday" in response.get_post()
+    await world.advance(days=3)
+    await world.restart()
+    response = await people[drawer].send(ENTER_NUMBERS)
     assert response.ok, response.text
-    order = repeated(["Amina", "Boris", "Chen"], tmp_path_factory.mktemp("draw"), capsys)
+    order = repeat_draw_with_cli(["Amina", "Boris", "Chen"], tmp_path_factory.mktemp("draw"), capsys)
     winner = next(name for name in order if name != "Chen")
     assert response.text.startswith(f"✓ {winner}.")
-    assert f"{winner}: Who speaks for us?" in response.post()
-    details = " ".join((await people["dan"].says("/poll P-1")).text.split())
+    assert f"{winner}: Who speaks for us?" in response.get_post()
+    details = " ".join((await people["dan"].send("/poll P-1")).text.split())
     assert f"Order drawn: {order[0]}, {order[1]} and {order[2]}" in details
     assert 'convenor draw --pool FILE --source "3 7 21 30" --source "9319.5" --pick 3' in details
-    minutes = " ".join((await people["dan"].says("/poll show P-1 part:minutes")).text.split())
+    minutes = " ".join((await people["dan"].send("/poll show P-1 part:minutes")).text.split())
     assert "The tie was broken by a draw (RFC 3797) from EuroMillions of friday and DAX of friday" in minutes
-    (entry,) = await facts(world, "poll.drawn")
-    assert entry["key"] == key_of(VALUES)
+    (entry,) = await list_audit_facts(world, "poll.drawn")
+    assert entry["key"] == make_draw_key(VALUES)
     assert [["Amina", "Boris", "Chen"][pick - 1] for pick in entry["picks"]] == order  # type: ignore[attr-defined]
     assert entry["result"]["passed"] == "yes"  # type: ignore[index]
-    assert "fit together" in (await people["ana"].says("/record verify")).text
+    assert "fit together" in (await people["ana"].send("/record verify")).text
 
 
-async def test_details_say_what_to_do(world: World) -> None:
-    people = await tied(world, CHOICE)
-    assert "A facilitator can break the tie" in " ".join((await people["dan"].says("/poll P-1")).text.split())
-    response = await people["ben"].says(ANNOUNCE)
-    assert "Answers: 1 Geneva and 2 Nairobi" in response.post()
-    shown = " ".join((await people["dan"].says("/poll P-1")).text.split())
+async def test_details_explain_the_next_step_of_a_tiebreak(world: World) -> None:
+    people = await close_tied_poll(world, CHOICE)
+    assert "A facilitator can break the tie" in " ".join((await people["dan"].send("/poll P-1")).text.split())
+    response = await people["ben"].send(ANNOUNCE)
+    assert "Answers: 1 Geneva and 2 Nairobi" in response.get_post()
+    shown = " ".join((await people["dan"].send("/poll P-1")).text.split())
     assert "A facilitator enters their numbers when they are out." in shown
 
 
-async def test_a_choice_is_drawn_between_those_that_tie(world: World) -> None:
-    people = await tied(world, CHOICE)
-    await people["ben"].says(ANNOUNCE)
-    response = await people["ben"].says(NUMBERS)
-    (entry,) = await facts(world, "poll.drawn")
+async def test_choice_is_drawn_only_among_tied_options(world: World) -> None:
+    people = await close_tied_poll(world, CHOICE)
+    await people["ben"].send(ANNOUNCE)
+    response = await people["ben"].send(ENTER_NUMBERS)
+    (entry,) = await list_audit_facts(world, "poll.drawn")
     assert entry["pool"] == ["Geneva", "Nairobi"]
     winner = ("Geneva", "Nairobi")[entry["picks"][0] - 1]  # type: ignore[index]
     assert response.text.startswith(f"✓ {winner}.")
-    assert (await entries(world, "P-1"))[-3:] == ["poll.closed", "poll.draw_announced", "poll.drawn"]
-    assert f"{winner}." in (await people["ben"].says("/decision list")).text, "what passes is a decision"
+    assert (await list_audit_kinds(world, "P-1"))[-3:] == ["poll.closed", "poll.draw_announced", "poll.drawn"]
+    assert f"{winner}." in (await people["ben"].send("/decision list")).text, "what passes is a decision"
 
 
-async def test_numbers_need_an_announcement(world: World) -> None:
-    people = await tied(world)
-    response = await people["ben"].says(NUMBERS)
-    assert response.why is ErrorCode.MALFORMED
+async def test_numbers_are_rejected_before_sources_are_announced(world: World) -> None:
+    people = await close_tied_poll(world)
+    response = await people["ben"].send(ENTER_NUMBERS)
+    assert response.error_code is ErrorCode.MALFORMED
     assert "No sources were announced yet" in response.text
 
 
@@ -139,97 +139,99 @@ async def test_numbers_need_an_announcement(world: World) -> None:
         ("3 | nine", "is no source"),
     ],
 )
-async def test_each_source_has_its_numbers(world: World, text: str, expected: str) -> None:
-    people = await tied(world)
-    await people["ben"].says(ANNOUNCE)
-    response = await people["ben"].says(f'/poll draw P-1 "{text}"')
-    assert response.why is ErrorCode.MALFORMED
+async def test_each_announced_source_needs_valid_numbers(world: World, text: str, expected: str) -> None:
+    people = await close_tied_poll(world)
+    await people["ben"].send(ANNOUNCE)
+    response = await people["ben"].send(f'/poll draw P-1 "{text}"')
+    assert response.error_code is ErrorCode.MALFORMED
     assert expected in response.text
-    assert await facts(world, "poll.drawn") == []
+    assert await list_audit_facts(world, "poll.drawn") == []
 
 
-async def test_sources_are_announced_anew_in_public_as_long_as_nothing_is_drawn(world: World) -> None:
-    people = await tied(world)
-    await people["ben"].says(ANNOUNCE)
-    response = await people["ben"].says('/poll draw P-1 "the lottery of saturday"')
-    assert "the lottery of saturday" in response.post()
-    assert (await people["ben"].says('/poll draw P-1 "8 9"')).ok
-    assert "In the place of: EuroMillions of friday and DAX of friday" in " ".join(response.post().split())
-    _, again = await facts(world, "poll.draw_announced")
+async def test_sources_can_be_publicly_replaced_until_the_draw(world: World) -> None:
+    people = await close_tied_poll(world)
+    await people["ben"].send(ANNOUNCE)
+    response = await people["ben"].send('/poll draw P-1 "the lottery of saturday"')
+    assert "the lottery of saturday" in response.get_post()
+    assert (await people["ben"].send('/poll draw P-1 "8 9"')).ok
+    assert "In the place of: EuroMillions of friday and DAX of friday" in " ".join(
+        response.get_post().split()
+    )
+    _, again = await list_audit_facts(world, "poll.draw_announced")
     assert again["instead_of"] == ["EuroMillions of friday", "DAX of friday"]
-    drawn = " ".join((await people["dan"].says("/poll show P-1")).text.split())
+    drawn = " ".join((await people["dan"].send("/poll show P-1")).text.split())
     assert "In the place of: EuroMillions of friday and DAX of friday" in drawn
-    response = await people["ben"].says('/poll draw P-1 "8 10"')
-    assert response.why is ErrorCode.CONFLICT
+    response = await people["ben"].send('/poll draw P-1 "8 10"')
+    assert response.error_code is ErrorCode.CONFLICT
     assert "This tie is broken already." in response.text
 
 
-async def test_who_facilitates_is_asked_for_sources_then_for_their_numbers(world: World) -> None:
-    people = await tied(world)
+async def test_facilitators_are_asked_for_sources_and_then_numbers(world: World) -> None:
+    people = await close_tied_poll(world)
     for name in ("ana", "ben"):
-        assert "This ended in a tie: Who speaks for us?" in (await people[name].whispers("/me")).text
-    response = await people["ben"].presses("Break the tie")
+        assert "This ended in a tie: Who speaks for us?" in (await people[name].send_dm("/me")).text
+    response = await people["ben"].click("Break the tie")
     assert "Numbers that nobody knows yet, such as a lottery." in " ".join(response.text.split())
-    await people["ben"].says(ANNOUNCE)
-    assert "The draw waits for its numbers: Who speaks for us?" in (await people["ben"].says("/me")).text
-    assert "Who speaks for us?" not in (await people["dan"].says("/me")).text
-    response = await people["ben"].presses("Enter numbers")
+    await people["ben"].send(ANNOUNCE)
+    assert "The draw waits for its numbers: Who speaks for us?" in (await people["ben"].send("/me")).text
+    assert "Who speaks for us?" not in (await people["dan"].send("/me")).text
+    response = await people["ben"].click("Enter numbers")
     assert "EuroMillions of friday and DAX of friday" in " ".join(response.text.split())
-    assert (await people["ben"].says(NUMBERS)).ok
+    assert (await people["ben"].send(ENTER_NUMBERS)).ok
     for name in ("ana", "ben"):
-        assert "The draw" not in (await people[name].says("/me")).text
+        assert "The draw" not in (await people[name].send("/me")).text
 
 
-async def test_who_may_draw_and_when(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says(CHOICE)
-    assert "This poll is not closed yet" in (await ana.says(ANNOUNCE)).text
-    await ana.says("/poll vote P-1 1")
-    await world.passes(days=7)
-    response = await ana.says(ANNOUNCE)
-    assert response.why is ErrorCode.CONFLICT
+async def test_draw_needs_a_facilitator_and_a_closed_tied_poll(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send(CHOICE)
+    assert "This poll is not closed yet" in (await ana.send(ANNOUNCE)).text
+    await ana.send("/poll vote P-1 1")
+    await world.advance(days=7)
+    response = await ana.send(ANNOUNCE)
+    assert response.error_code is ErrorCode.CONFLICT
     assert "This poll has no tie to break." in response.text
-    assert (await ben.says(ANNOUNCE)).why is ErrorCode.NOT_ALLOWED
+    assert (await ben.send(ANNOUNCE)).error_code is ErrorCode.NOT_ALLOWED
 
 
-async def test_a_tie_that_cannot_pass_is_not_drawn(world: World) -> None:
-    people = await tied(world, f"{CHOICE} threshold:2/3")
-    assert "draw" not in (await people["ben"].says("/poll show P-1")).text
-    assert "no tie to break" in (await people["ben"].says(ANNOUNCE)).text
+async def test_tie_below_the_threshold_is_not_drawn(world: World) -> None:
+    people = await close_tied_poll(world, f"{CHOICE} threshold:2/3")
+    assert "draw" not in (await people["ben"].send("/poll show P-1")).text
+    assert "no tie to break" in (await people["ben"].send(ANNOUNCE)).text
 
 
-async def secretly_tied(world: World) -> list[Actor]:
-    actors = await seated(
+async def close_tied_secret_poll(world: World) -> list[Actor]:
+    actors = await create_group_with(
         world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL, eve=CIVIL, fay=CIVIL
     )
-    assert (await actors[0].says(f"{ELECTION} secret:yes")).ok
+    assert (await actors[0].send(f"{ELECTION} secret:yes")).ok
     for actor, choice in zip(actors, ("1>3", "2>1", "1>2", "2>3", "1", "2"), strict=True):
-        assert (await actor.says(f"/poll vote P-1 {choice}")).ok
-    await world.passes(days=7)
+        assert (await actor.send(f"/poll vote P-1 {choice}")).ok
+    await world.advance(days=7)
     return actors
 
 
-async def test_a_secret_election_is_counted_again_without_anybodys_ballot(world: World) -> None:
-    ana, *_ = await secretly_tied(world)
-    cells = await tables(world)
+async def test_secret_election_is_recounted_from_anonymous_rankings(world: World) -> None:
+    ana, *_ = await close_tied_secret_poll(world)
+    cells = await dump_database(world)
     assert {cell.table for cell in cells if "#1>#3" in str(cell)} == {"poll_tie"}
     assert not [cell for cell in cells if cell.table == "poll_tie" and "civil" in str(cell)]
-    await ana.says(ANNOUNCE)
-    response = await ana.says(NUMBERS)
+    await ana.send(ANNOUNCE)
+    response = await ana.send(ENTER_NUMBERS)
     assert response.ok, response.text
-    shown = (await ana.says("/poll P-1")).text
+    shown = (await ana.send("/poll P-1")).text
     assert "Order drawn:" in shown
     assert "Round" not in shown
-    assert not [cell for cell in await tables(world) if "#1>#3" in str(cell) or "#2>#1" in str(cell)]
+    assert not [cell for cell in await dump_database(world) if "#1>#3" in str(cell) or "#2>#1" in str(cell)]
 
 
-async def test_debians_rule_leaves_a_tie_to_the_casting_vote(world: World) -> None:
-    people = {actor.name: actor for actor in await four(world)}
-    await people["ana"].says(
+async def test_debian_rule_leaves_a_tie_to_the_casting_vote(world: World) -> None:
+    people = {actor.name: actor for actor in await create_group_of_four(world)}
+    await people["ana"].send(
         '/poll open "Who speaks for us?" method:ranked rule:debian options:"Amina | Boris | Nobody"'
     )
     for name, choice in zip(people, ("1>2>3", "2>1>3", "1>2>3", "2>1>3"), strict=True):
-        assert (await people[name].says(f"/poll vote P-1 {choice}")).ok
-    await world.passes(days=7)
-    response = await people["ana"].says(ANNOUNCE)
-    assert response.why is ErrorCode.CONFLICT
+        assert (await people[name].send(f"/poll vote P-1 {choice}")).ok
+    await world.advance(days=7)
+    response = await people["ana"].send(ANNOUNCE)
+    assert response.error_code is ErrorCode.CONFLICT

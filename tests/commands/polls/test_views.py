@@ -8,143 +8,160 @@ import pytest
 
 from bot.addresses import ChannelRef
 from bot.errors import DeliveryFailure
-from bot.framework.delivery_status import with_unposted
+from bot.framework.delivery_status import add_pending_notes
 from bot.models.interactions import Reply
 from bot.ports import PendingDelivery
-from tests.support.expected_views import as_in_book, written
+from tests.support.expected_views import assert_matches_view, render_notation
 from tests.support.harness import World
-from tests.support.scenarios.twelve_members import DRAFT, PLACES, twelve, vote
+from tests.support.scenarios.twelve_members import DRAFT, VENUES, click_vote_buttons, create_group_of_twelve
 
-ALL: dict[str, Any] = {"closes": "Tue 8 Dec, 09:00", "m": 12, "name": "ana", "id": "P-1"}
-ACCESS = "Adopt the draft on rural access?"
-NEEDED = {"voted.": "voted, 3 needed."}
+OPEN_PLACEHOLDERS: dict[str, Any] = {"closes": "Tue 8 Dec, 09:00", "m": 12, "name": "ana", "id": "P-1"}
+PROPOSAL = "Adopt the draft on rural access?"
+QUORUM_NOTICE = {"voted.": "voted, 3 needed."}
 """The change to a card that has not yet reached the quorum of three for a week-long poll."""
 
 
-async def test_yes_or_no(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says(f'/poll "{DRAFT}"')
-    await vote(people, *["Yes"] * 7)
-    as_in_book("poll-yesno", world.card("P-1"), question=DRAFT, n=7, **ALL)
+async def test_yes_no_card_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send(f'/poll "{DRAFT}"')
+    await click_vote_buttons(people, *["Yes"] * 7)
+    assert_matches_view("poll-yesno", world.get_message("P-1"), question=DRAFT, n=7, **OPEN_PLACEHOLDERS)
 
 
-async def test_posted_means_posted(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says(f'/poll "{DRAFT}"')
-    assert isinstance(world.answer, Reply)
-    pending = PendingDelivery(str(ChannelRef("slack", "T1", "wsis")), world.now, DeliveryFailure.SHUT_OUT)
-    shown = with_unposted(
-        world.answer, [pending], (), world.now, world.app.store.capabilities, everywhere=True
+async def test_reply_says_when_the_card_is_not_yet_delivered(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send(f'/poll "{DRAFT}"')
+    assert isinstance(world.last_response, Reply)
+    pending = PendingDelivery(str(ChannelRef("slack", "T1", "wsis")), world.now, DeliveryFailure.NO_ACCESS)
+    shown = add_pending_notes(
+        world.last_response, [pending], (), world.now, world.app.store.capabilities, none_posted=True
     )
-    as_in_book("waits", shown, question=DRAFT)
+    assert_matches_view("waits", shown, question=DRAFT)
 
 
-async def test_balanced_between_stakeholder_groups(world: World) -> None:
-    people = await twelve(world, "balanced")
-    await people[0].says(f'/poll "{DRAFT}"')
-    await vote(people, *["Yes"] * 6)
+async def test_balanced_card_names_the_missing_stakeholder_groups(world: World) -> None:
+    people = await create_group_of_twelve(world, "balanced")
+    await people[0].send(f'/poll "{DRAFT}"')
+    await click_vote_buttons(people, *["Yes"] * 6)
     stakeholders = "civil society and youth"
-    as_in_book("poll-balanced", world.card("P-1"), question=DRAFT, n=6, seats=stakeholders, **ALL)
+    assert_matches_view(
+        "poll-balanced",
+        world.get_message("P-1"),
+        question=DRAFT,
+        n=6,
+        seats=stakeholders,
+        **OPEN_PLACEHOLDERS,
+    )
 
 
-async def test_one_of_several(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says(f'/poll "Where do we meet?" options:"{PLACES}"')
-    await vote(people, "Nairobi", "Nairobi", "Lima")
-    as_in_book("poll-one", world.card("P-1"), n=3, **ALL)
+async def test_single_choice_card_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send(f'/poll "Where do we meet?" options:"{VENUES}"')
+    await click_vote_buttons(people, "Nairobi", "Nairobi", "Lima")
+    assert_matches_view("poll-one", world.get_message("P-1"), n=3, **OPEN_PLACEHOLDERS)
 
 
 @pytest.mark.parametrize(
     ("surface", "question", "options", "method"),
     [
         ("poll-several", "Which days suit you?", "Monday, Tuesday, Thursday", "approval"),
-        ("poll-ranked", "Where do we meet?", PLACES, "ranked"),
+        ("poll-ranked", "Where do we meet?", VENUES, "ranked"),
         ("poll-score", "Which topic comes first?", "Rural access, Prices, Spectrum", "score"),
     ],
 )
-async def test_what_takes_a_window(
+async def test_cards_of_methods_with_a_ballot_form_match_expected_views(
     world: World, surface: str, question: str, options: str, method: str
 ) -> None:
-    people = await twelve(world)
-    await people[0].says(f'/poll "{question}" options:"{options}" method:{method}')
+    people = await create_group_of_twelve(world)
+    await people[0].send(f'/poll "{question}" options:"{options}" method:{method}')
     for voter in people[:3]:
-        assert (await voter.says("/vote P-1 abstain")).ok
-    as_in_book(surface, world.card("P-1"), n=3, **ALL)
+        assert (await voter.send("/vote P-1 abstain")).ok
+    assert_matches_view(surface, world.get_message("P-1"), n=3, **OPEN_PLACEHOLDERS)
 
 
-async def test_meeting_times(world: World) -> None:
-    people = await twelve(world)
+async def test_availability_card_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world)
     times = "9 dec 13:00 | 10 dec 7:00 | 10 dec 19:00"
-    await people[0].says(f'/poll "When do we talk about the budget?" options:"{times}" method:availability')
-    as_in_book("poll-times", world.card("P-1"), n=0, **ALL)
+    await people[0].send(f'/poll "When do we talk about the budget?" options:"{times}" method:availability')
+    assert_matches_view("poll-times", world.get_message("P-1"), n=0, **OPEN_PLACEHOLDERS)
 
 
-async def test_secret(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says('/poll "Who facilitates until summer?" options:"Ben, Fay" secret:yes')
-    as_in_book("poll-secret", world.card("P-1"), n=0, change=NEEDED, **ALL)
+async def test_secret_card_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send('/poll "Who facilitates until summer?" options:"Ben, Fay" secret:yes')
+    assert_matches_view(
+        "poll-secret", world.get_message("P-1"), n=0, replacements=QUORUM_NOTICE, **OPEN_PLACEHOLDERS
+    )
 
 
-async def test_consent_with_an_objection(world: World) -> None:
-    people = await twelve(world, "consent")
-    await people[0].says(f'/poll "{ACCESS}"')
-    await people[6].says('/objection raise P-1 "The chapter on prices is missing."')
+async def test_consent_card_shows_an_objection(world: World) -> None:
+    people = await create_group_of_twelve(world, "consent")
+    await people[0].send(f'/poll "{PROPOSAL}"')
+    await people[6].send('/objection raise P-1 "The chapter on prices is missing."')
     reason = "The chapter on prices is missing."
-    as_in_book("poll-consent", world.card("P-1"), proposal=ACCESS, who="chloé", reason=reason, n=1, **ALL)
+    assert_matches_view(
+        "poll-consent",
+        world.get_message("P-1"),
+        proposal=PROPOSAL,
+        who="chloé",
+        reason=reason,
+        n=1,
+        **OPEN_PLACEHOLDERS,
+    )
 
 
-async def test_a_call_for_consensus(world: World) -> None:
-    people = await twelve(world, "consent")
-    await people[0].says(f'/call "{ACCESS}"')
-    assert "Nobody has agreed yet." in " ".join(written(world.card("P-1")))
-    await vote(people[1:], "Agree")
-    as_in_book("poll-call", world.card("P-1"), proposal=ACCESS, **ALL)
+async def test_consensus_call_card_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world, "consent")
+    await people[0].send(f'/call "{PROPOSAL}"')
+    assert "Nobody has agreed yet." in " ".join(render_notation(world.get_message("P-1")))
+    await click_vote_buttons(people[1:], "Agree")
+    assert_matches_view("poll-call", world.get_message("P-1"), proposal=PROPOSAL, **OPEN_PLACEHOLDERS)
 
 
-async def test_a_planned_one(world: World) -> None:
-    people = await twelve(world)
-    response = await people[0].says(f'/poll "{DRAFT}" opens:thursday')
+async def test_scheduled_poll_has_no_card_until_it_opens(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    response = await people[0].send(f'/poll "{DRAFT}" opens:thursday')
     assert not response.posts
-    later = await world.passes(days=3)
-    assert DRAFT in later.post()
+    later = await world.advance(days=3)
+    assert DRAFT in later.get_post()
 
 
-OVER: dict[str, Any] = {"question": DRAFT, "closed": "Tue 8 Dec", "id": "P-1"}
+CLOSED_PLACEHOLDERS: dict[str, Any] = {"question": DRAFT, "closed": "Tue 8 Dec", "id": "P-1"}
 
 
-async def test_passed(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says(f'/poll "{DRAFT}"')
-    await vote(people, *["Yes"] * 7, "No", "No", "Abstain")
-    response = await world.passes(days=7)
-    as_in_book("poll-passed", world.card("10 of 12"), **OVER)
-    assert "Passed: Send" in response.post()
+async def test_passed_card_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send(f'/poll "{DRAFT}"')
+    await click_vote_buttons(people, *["Yes"] * 7, "No", "No", "Abstain")
+    response = await world.advance(days=7)
+    assert_matches_view("poll-passed", world.get_message("10 of 12"), **CLOSED_PLACEHOLDERS)
+    assert "Passed: Send" in response.get_post()
 
 
-async def test_the_one_reply(world: World) -> None:
-    people = await twelve(world, "balanced")
-    await people[0].says(f'/poll "{DRAFT}"')
-    await vote(people, *["Yes"] * 4, "Yes", "Abstain", "No", "No")
-    await world.passes(days=7)
-    as_in_book("result-reply-failed", world.card("Did not pass:"), question=DRAFT)
+async def test_failed_result_post_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world, "balanced")
+    await people[0].send(f'/poll "{DRAFT}"')
+    await click_vote_buttons(people, *["Yes"] * 4, "Yes", "Abstain", "No", "No")
+    await world.advance(days=7)
+    assert_matches_view("result-reply-failed", world.get_message("Did not pass:"), question=DRAFT)
 
 
-async def test_a_tie_is_broken_or_asked_again(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says('/poll "Where do we meet?" Nairobi, Geneva')
-    await vote(people, *["Nairobi"] * 5, *["Geneva"] * 5)
-    await world.passes(days=7)
-    as_in_book("result-reply-tie", world.card("Tie:"), question="Where do we meet?")
-    assert "Ask again" in (await people[1].says("/poll P-1")).text, "every member can post polls here"
-    await people[0].says("/poll P-1")
-    assert "such as a lottery" in " ".join((await people[0].presses("Break the tie")).text.split())
+async def test_tie_offers_a_tiebreak_or_a_new_poll(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send('/poll "Where do we meet?" Nairobi, Geneva')
+    await click_vote_buttons(people, *["Nairobi"] * 5, *["Geneva"] * 5)
+    await world.advance(days=7)
+    assert_matches_view("result-reply-tie", world.get_message("Tie:"), question="Where do we meet?")
+    assert "Ask again" in (await people[1].send("/poll P-1")).text, "every member can post polls here"
+    await people[0].send("/poll P-1")
+    assert "such as a lottery" in " ".join((await people[0].click("Break the tie")).text.split())
 
 
-async def test_no_majority_in_a_stakeholder_group(world: World) -> None:
-    people = await twelve(world, "balanced")
-    await people[0].says(f'/poll "{DRAFT}"')
-    await vote(people, *["Yes"] * 5, "Abstain", "No", "No")
-    await world.passes(days=7)
+async def test_failed_card_names_the_stakeholder_group_without_a_majority(world: World) -> None:
+    people = await create_group_of_twelve(world, "balanced")
+    await people[0].send(f'/poll "{DRAFT}"')
+    await click_vote_buttons(people, *["Yes"] * 5, "Abstain", "No", "No")
+    await world.advance(days=7)
     change = {
         "7 of 12": "8 of 12",
         "Yes: 5. No: 2.": "Yes: 5. No: 2. Abstained: 1.",
@@ -152,79 +169,85 @@ async def test_no_majority_in_a_stakeholder_group(world: World) -> None:
         "Private sector: 2 yes": "Private sector: 2 yes, 1 abstained",
         "Civil society: 1 yes, 2 no": "Civil society: 2 no",
     }
-    as_in_book("poll-failed", world.card("8 of 12"), change=change, **OVER)
+    assert_matches_view(
+        "poll-failed", world.get_message("8 of 12"), replacements=change, **CLOSED_PLACEHOLDERS
+    )
 
 
-async def test_blocked(world: World) -> None:
-    people = await twelve(world, "consent")
-    await people[0].says(f'/poll "{ACCESS}"')
-    await vote(people, *["Agree"] * 6)
+async def test_blocked_card_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world, "consent")
+    await people[0].send(f'/poll "{PROPOSAL}"')
+    await click_vote_buttons(people, *["Agree"] * 6)
     reason = "The chapter on prices is missing."
-    await people[6].says(f'/objection raise P-1 "{reason}"')
-    await vote(people[7:], *["Agree"] * 3)
-    await world.passes(days=7)
+    await people[6].send(f'/objection raise P-1 "{reason}"')
+    await click_vote_buttons(people[7:], *["Agree"] * 3)
+    await world.advance(days=7)
     values: dict[str, Any] = {
-        "proposal": ACCESS,
+        "proposal": PROPOSAL,
         "who": "chloé",
         "reason": reason,
         "closed": "Tue 8 Dec",
         "id": "P-1",
     }
-    as_in_book("poll-blocked", world.card("10 of 12"), **values)
+    assert_matches_view("poll-blocked", world.get_message("10 of 12"), **values)
 
 
-async def test_too_few(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says(f'/poll "{DRAFT}" quorum:1/2')
-    await vote(people, "Yes", "Yes")
-    await world.passes(days=7)
-    as_in_book("poll-noquorum", world.card("2 of 12"), **OVER)
+async def test_card_without_a_quorum_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send(f'/poll "{DRAFT}" quorum:1/2')
+    await click_vote_buttons(people, "Yes", "Yes")
+    await world.advance(days=7)
+    assert_matches_view("poll-noquorum", world.get_message("2 of 12"), **CLOSED_PLACEHOLDERS)
 
 
-async def test_too_few_for_a_decision(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says(f'/poll "{DRAFT}" closes:"in 2 days"')
-    as_in_book("posted-soon", world.answer, question=DRAFT, closes="Thu 3 Dec, 09:00", until="Fri 4 Dec")
-    await vote(people, "Yes", "Yes", "No")
-    await world.passes(days=2)
-    as_in_book("poll-advice", world.card("3 of 12"), **{**OVER, "closed": "Thu 3 Dec"})
+async def test_short_poll_with_few_votes_is_shown_as_non_binding(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send(f'/poll "{DRAFT}" closes:"in 2 days"')
+    assert_matches_view(
+        "posted-soon", world.last_response, question=DRAFT, closes="Thu 3 Dec, 09:00", until="Fri 4 Dec"
+    )
+    await click_vote_buttons(people, "Yes", "Yes", "No")
+    await world.advance(days=2)
+    assert_matches_view(
+        "poll-advice", world.get_message("3 of 12"), **{**CLOSED_PLACEHOLDERS, "closed": "Thu 3 Dec"}
+    )
 
 
-async def test_cancelled(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says(f'/poll "{DRAFT}"')
+async def test_canceled_card_matches_expected_view(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send(f'/poll "{DRAFT}"')
     reason = "The board meets later. We ask again in January."
-    await people[0].says(f'/poll withdraw P-1 "{reason}"')
+    await people[0].send(f'/poll withdraw P-1 "{reason}"')
     values: dict[str, Any] = {
         "question": DRAFT,
         "name": "ana",
         "closed": "Tue 1 Dec",
         "id": "P-1",
     }
-    as_in_book("poll-cancelled", world.card("P-1"), reason=reason, **values)
-    assert reason in (await people[1].says("/poll P-1")).text
+    assert_matches_view("poll-cancelled", world.get_message("P-1"), reason=reason, **values)
+    assert reason in (await people[1].send("/poll P-1")).text
 
 
-async def test_asking(world: World) -> None:
-    people = await twelve(world)
-    as_in_book("new-poll", await people[0].opens("/poll"))
-    await people[0].says(f'/poll "{DRAFT}" quorum:1/2')
-    as_in_book("posted", world.answer, question=DRAFT, m=12, closes="Tue 8 Dec, 09:00")
+async def test_new_poll_form_and_reply_match_expected_views(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    assert_matches_view("new-poll", await people[0].open_form("/poll"))
+    await people[0].send(f'/poll "{DRAFT}" quorum:1/2')
+    assert_matches_view("posted", world.last_response, question=DRAFT, m=12, closes="Tue 8 Dec, 09:00")
 
 
-async def test_polls_that_close_together_share_a_reply(world: World) -> None:
-    people = await twelve(world)
+async def test_polls_that_close_together_share_a_result_post(world: World) -> None:
+    people = await create_group_of_twelve(world)
     for number, question in enumerate(("Tea?", "Coffee?"), 1):
-        await people[0].says(f'/poll "{question}" closes:friday')
-        await vote(people, "Yes", "Yes", "Yes", on=f"P-{number}")
-    await people[0].says('/poll "Cake?" closes:saturday')
-    posts = (await world.passes(days=4)).posts
+        await people[0].send(f'/poll "{question}" closes:friday')
+        await click_vote_buttons(people, "Yes", "Yes", "Yes", on=f"P-{number}")
+    await people[0].send('/poll "Cake?" closes:saturday')
+    posts = (await world.advance(days=4)).posts
     assert [post for post in posts if post.startswith("✓ Passed")] == ["✓ Passed: Tea?\n✓ Passed: Coffee?"]
 
 
-async def test_undo_takes_the_card_away(world: World) -> None:
-    people = await twelve(world)
-    await people[0].says(f'/poll "{DRAFT}"')
-    assert (await people[0].presses("Undo")).ok
+async def test_undo_deletes_the_card(world: World) -> None:
+    people = await create_group_of_twelve(world)
+    await people[0].send(f'/poll "{DRAFT}"')
+    assert (await people[0].click("Undo")).ok
     with pytest.raises(AssertionError):
-        world.card("P-1")
+        world.get_message("P-1")

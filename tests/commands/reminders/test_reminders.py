@@ -9,121 +9,128 @@ import pytest
 from bot.errors import ErrorCode
 from bot.models.interactions import Form
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, entries, in_a_row, seated
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import (
+    CIVIL,
+    GOVERNMENT,
+    PRIVATE,
+    create_group_with,
+    list_audit_kinds,
+    send_batch,
+)
+from tests.support.snapshot import cached_setup
 
 
-@played_once
-async def three(world: World) -> list[Actor]:
+@cached_setup
+async def add_three_members(world: World) -> list[Actor]:
     """Add Ana (coordinator), Ben and Cleo to a group in Berlin, where it is Tuesday 1 December, 10:00."""
-    actors = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
-    assert (await actors[0].says("/group set zone:Berlin")).ok
+    actors = await create_group_with(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
+    assert (await actors[0].send("/group set zone:Berlin")).ok
     return actors
 
 
-async def inbox(actor: Actor) -> str:
-    return (await actor.says("/me")).text
+async def read_inbox(actor: Actor) -> str:
+    return (await actor.send("/me")).text
 
 
 # One-off reminders
 
 
-async def test_one_for_an_exact_time_comes_by_itself(world: World) -> None:
-    ana, ben, _ = await three(world)
-    response = await ana.says('/remind "Call the printer" "in 2 hours"')
+async def test_reminder_with_a_time_is_sent_as_its_own_message(world: World) -> None:
+    ana, ben, _ = await add_three_members(world)
+    response = await ana.send('/remind "Call the printer" "in 2 hours"')
     assert response.text.startswith("I will remind you Tue 1 Dec, 12:00")
-    assert not (await world.passes(minutes=119)).posts
-    response = await world.passes(minutes=1)
+    assert not (await world.advance(minutes=119)).posts
+    response = await world.advance(minutes=1)
     assert response.posts == ["Reminder: Call the printer\n[1] Mark as done  [2] Later"]
-    assert response.told("ana")
-    assert (await ana.presses("Mark as done")).text == "Done: Call the printer"
-    assert "Call the printer" not in await inbox(ana)
-    assert not (await world.passes(days=30)).told("ana")
-    assert (await ben.says("/reminder cancel N-1")).why is ErrorCode.NOT_FOUND
-    assert not [kind for kind in await entries(world) if kind.startswith("reminder")]
+    assert response.list_dms("ana")
+    assert (await ana.click("Mark as done")).text == "Done: Call the printer"
+    assert "Call the printer" not in await read_inbox(ana)
+    assert not (await world.advance(days=30)).list_dms("ana")
+    assert (await ben.send("/reminder cancel N-1")).error_code is ErrorCode.NOT_FOUND
+    assert not [kind for kind in await list_audit_kinds(world) if kind.startswith("reminder")]
 
 
-async def test_one_for_a_day_comes_with_the_daily_message(world: World) -> None:
-    ana, *_ = await three(world)
-    response = await ana.says('/remind "Call the printer" friday')
+async def test_reminder_with_only_a_date_is_sent_with_the_daily_message(world: World) -> None:
+    ana, *_ = await add_three_members(world)
+    response = await ana.send('/remind "Call the printer" friday')
     assert response.text.startswith("I will remind you Fri 4 Dec")
-    assert "Call the printer" not in await inbox(ana)
-    (message,) = (await world.passes(days=3)).told("ana")
+    assert "Call the printer" not in await read_inbox(ana)
+    (message,) = (await world.advance(days=3)).list_dms("ana")
     assert message.startswith("Reminder: Call the printer\n[1] Mark as done  [2] Later")
-    assert (await ana.presses("Mark as done")).ok
-    assert "Call the printer" not in await inbox(ana)
+    assert (await ana.click("Mark as done")).ok
+    assert "Call the printer" not in await read_inbox(ana)
 
 
 @pytest.mark.parametrize(("days", "when", "hours"), [(0, "tonight", 8), (3, "saturday", 23)])
-async def test_one_for_which_the_daily_message_has_gone_comes_on_its_day(
+async def test_reminder_is_sent_on_its_day_if_no_daily_message_is_due(
     world: World, days: int, when: str, hours: int
 ) -> None:
-    ana, *_ = await three(world)
-    await world.passes(days=days)
-    response = await ana.says(f'/remind "Call the printer" {when}')
+    ana, *_ = await add_three_members(world)
+    await world.advance(days=days)
+    response = await ana.send(f'/remind "Call the printer" {when}')
     assert not response.posts
-    assert not (await world.passes(hours=hours - 1)).told("ana")
-    assert (await world.passes(hours=1)).told("ana")
+    assert not (await world.advance(hours=hours - 1)).list_dms("ana")
+    assert (await world.advance(hours=1)).list_dms("ana")
 
 
-async def test_a_day_of_the_month_that_has_passed_is_asked_about(world: World) -> None:
-    ana, *_ = await three(world)
-    await world.passes(days=9)
-    response = await ana.says('/remind "Pay the rent" "first monday of the month"')
+async def test_ambiguous_day_of_the_month_asks_whether_to_repeat(world: World) -> None:
+    ana, *_ = await add_three_members(world)
+    await world.advance(days=9)
+    response = await ana.send('/remind "Pay the rent" "first monday of the month"')
     assert response.text == "Once, or every month?\n[1] Once, Mon 4 Jan 2027  [2] Every month"
-    assert "every month on the first Monday" in (await ana.presses("Every month")).text
+    assert "every month on the first Monday" in (await ana.click("Every month")).text
 
 
-async def test_one_for_the_group_comes_in_its_channels(world: World) -> None:
-    ana, ben, cleo = await three(world)
-    assert (await ana.says("/group home group:Tea", "#second")).ok
-    response = await ben.says('/remind "The report is due" "friday 15:00" to:group')
+async def test_group_reminder_is_posted_in_every_channel_and_deleted_after_a_day(world: World) -> None:
+    ana, ben, cleo = await add_three_members(world)
+    assert (await ana.send("/group home group:Tea", "#second")).ok
+    response = await ben.send('/remind "The report is due" "friday 15:00" to:group')
     assert response.text.startswith("I will remind everybody here Fri 4 Dec, 15:00")
-    assert (await cleo.says("/reminder cancel N-1")).why is ErrorCode.NOT_ALLOWED
-    response = await world.passes(days=4)
-    assert response.post() == response.post("#second") == "Reminder: The report is due"
-    await world.passes(hours=4)
-    world.card("The report is due")
-    await world.passes(hours=2)
-    assert not any("The report" in message.text for message in world.stage.recorder.messages.values()), (
+    assert (await cleo.send("/reminder cancel N-1")).error_code is ErrorCode.NOT_ALLOWED
+    response = await world.advance(days=4)
+    assert response.get_post() == response.get_post("#second") == "Reminder: The report is due"
+    await world.advance(hours=4)
+    world.get_message("The report is due")
+    await world.advance(hours=2)
+    assert not any("The report" in message.text for message in world.simulation.recorder.messages.values()), (
         "a day later"
     )
-    assert await entries(world, "N-1") == ["reminder.added"]
+    assert await list_audit_kinds(world, "N-1") == ["reminder.added"]
 
 
 # Recurring reminders
 
 
-async def test_a_repeating_one_comes_until_it_is_stopped(world: World) -> None:
-    ana, *_ = await three(world)
-    response = await ana.says('/remind "Agenda" "every other tuesday 14:00"')
+async def test_recurring_reminder_repeats_until_stopped(world: World) -> None:
+    ana, *_ = await add_three_members(world)
+    response = await ana.send('/remind "Agenda" "every other tuesday 14:00"')
     assert "I will remind you every 2 weeks on Tuesday at 14:00: “Agenda”" in response.text
-    assert len((await world.passes(hours=4)).posts) == 1
-    assert not (await world.passes(days=13)).told("ana")
-    await world.restarts()
-    assert len((await world.passes(days=1)).posts) == 1
-    assert "Agenda, every 2 weeks on Tuesday at 14:00" in (await ana.says("/reminder list")).text
-    assert (await ana.presses("Stop")).text == "Cancelled: Agenda\n[1] Undo"
-    assert all(post.edited for post in (await world.passes(days=60)).step.posts), "only the pinned card"
+    assert len((await world.advance(hours=4)).posts) == 1
+    assert not (await world.advance(days=13)).list_dms("ana")
+    await world.restart()
+    assert len((await world.advance(days=1)).posts) == 1
+    assert "Agenda, every 2 weeks on Tuesday at 14:00" in (await ana.send("/reminder list")).text
+    assert (await ana.click("Stop")).text == "Cancelled: Agenda\n[1] Undo"
+    assert all(post.is_edited for post in (await world.advance(days=60)).step.posts), "only the pinned card"
 
 
-async def test_a_year_of_them_through_both_nights_of_three_zones(world: World) -> None:
-    ana, ben, cleo = await three(world)
-    await ben.says('/settings zone:"New York"')
-    await cleo.says("/settings zone:Sydney")
+async def test_weekly_reminders_survive_daylight_saving_in_three_timezones(world: World) -> None:
+    ana, ben, cleo = await add_three_members(world)
+    await ben.send('/settings zone:"New York"')
+    await cleo.send("/settings zone:Sydney")
     for actor in (ana, ben, cleo):
-        assert (await actor.says('/remind "Agenda" "every sunday 2:30"')).ok
-    await ana.says('/remind "Standup" "every tuesday 9:00" to:group')
+        assert (await actor.send('/remind "Agenda" "every sunday 2:30"')).ok
+    await ana.send('/remind "Standup" "every tuesday 9:00" to:group')
     counts: dict[str, int] = {}
     for month in range(12):
-        response = await world.passes(days=30)
+        response = await world.advance(days=30)
         for post in response.step.posts:
             is_ours = "Agenda" in post.text or "Standup" in post.text
             counts[post.channel] = counts.get(post.channel, 0) + (
                 is_ours and post.text.startswith("Reminder")
             )
         if month % 2:
-            await world.restarts()
+            await world.restart()
     # The 360 days after Tuesday 10:00 contain 51 Sundays and 51 Tuesday mornings.
     assert counts == {"dm:ana": 51, "dm:ben": 51, "dm:cleo": 51, "#main": 51}
 
@@ -131,17 +138,17 @@ async def test_a_year_of_them_through_both_nights_of_three_zones(world: World) -
 # Downtime
 
 
-async def test_what_was_due_while_the_bot_was_down_comes_as_one_list(world: World) -> None:
-    ana, ben, _ = await three(world)
+async def test_reminders_missed_during_downtime_are_combined(world: World) -> None:
+    ana, ben, _ = await add_three_members(world)
     for line in (
         '"Renew the room" "in 2 hours" to:group',
         '"Send the report" "tomorrow 12:00" to:group',
         '"Standup" "every day 9:00" to:group',
     ):
-        assert (await ana.says(f"/remind {line}")).ok
-    await ben.says('/remind "Buy tea" "in 2 hours"')
-    world.stage.clock.move_to(world.now + timedelta(days=3))
-    response = await world.restarts()
+        assert (await ana.send(f"/remind {line}")).ok
+    await ben.send('/remind "Buy tea" "in 2 hours"')
+    world.simulation.clock.advance_to(world.now + timedelta(days=3))
+    response = await world.restart()
     (post,) = (post.text for post in response.step.posts if post.channel == "#main")
     assert [line for line in post.splitlines() if line.startswith("Reminder")] == [
         "Reminder: Renew the room",
@@ -149,8 +156,8 @@ async def test_what_was_due_while_the_bot_was_down_comes_as_one_list(world: Worl
         "Reminder: Send the report",
     ]
     assert "It was due Tue 1 Dec, 12:00." in post
-    assert len(response.told("ben")) == 1
-    assert [post for post in (await world.passes(days=1)).posts if "Reminder" in post] == [
+    assert len(response.list_dms("ben")) == 1
+    assert [post for post in (await world.advance(days=1)).posts if "Reminder" in post] == [
         "Reminder: Standup"
     ]
 
@@ -158,57 +165,57 @@ async def test_what_was_due_while_the_bot_was_down_comes_as_one_list(world: Worl
 # Editing and limits
 
 
-async def test_later_pressed_twice_gives_one(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/remind "Slides" "in 1 hour"')
-    await world.passes(hours=1)
+async def test_snoozing_twice_sends_one_reminder(world: World) -> None:
+    ana, *_ = await add_three_members(world)
+    await ana.send('/remind "Slides" "in 1 hour"')
+    await world.advance(hours=1)
     for expected in ("I will remind you Tue 1 Dec, 14:00 (in 3 hours): “Slides”", "Nothing was changed."):
-        response = await ana.presses("Later")
-        assert response.why is ErrorCode.INCOMPLETE
-        response = await ana.says('/reminder snooze N-1 "in 3 hours"')
+        response = await ana.click("Later")
+        assert response.error_code is ErrorCode.INCOMPLETE
+        response = await ana.send('/reminder snooze N-1 "in 3 hours"')
         assert response.text.split("\n")[0] == expected
-    assert len((await world.passes(days=3)).told("ana")) == 1
-    assert (await ana.says("/reminder snooze N-1 yesterday")).why is ErrorCode.MALFORMED
+    assert len((await world.advance(days=3)).list_dms("ana")) == 1
+    assert (await ana.send("/reminder snooze N-1 yesterday")).error_code is ErrorCode.MALFORMED
 
 
-async def test_undo_and_edit(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/remind "Slides" "every friday"')
-    assert (await ana.presses("Edit")).why is ErrorCode.INCOMPLETE
-    form = world.answer
+async def test_reminder_can_be_edited_and_undone(world: World) -> None:
+    ana, *_ = await add_three_members(world)
+    await ana.send('/remind "Slides" "every friday"')
+    assert (await ana.click("Edit")).error_code is ErrorCode.INCOMPLETE
+    form = world.last_response
     assert isinstance(form, Form)
     assert [field.value for field in form.fields] == ["Slides", "every friday", "me"]
-    response = await ana.fills(form, text="Big slides", when="tomorrow 12:00")
+    response = await ana.submit_form(form, text="Big slides", when="tomorrow 12:00")
     assert "“Big slides”" in response.text
-    listed = (await ana.says("/reminder list")).text
+    listed = (await ana.send("/reminder list")).text
     assert "Big slides" in listed
     assert "every" not in listed
-    await ana.says('/remind "Tea" "tomorrow 13:00"')
-    assert (await ana.says("/undo")).text == "Undone: Tea"
-    assert len((await world.passes(days=3)).told("ana")) == 1
+    await ana.send('/remind "Tea" "tomorrow 13:00"')
+    assert (await ana.send("/undo")).text == "Undone: Tea"
+    assert len((await world.advance(days=3)).list_dms("ana")) == 1
 
 
-async def test_those_of_the_group_survive_their_author(world: World) -> None:
-    ana, ben, _ = await three(world)
-    await ben.says('/remind "Report" "every day 12:00" to:group')
-    await ben.says('/remind "Own" "every day 12:00"')
-    await ben.says("/member leave")
-    response = await world.passes(days=3)
+async def test_group_reminder_survives_its_author_leaving(world: World) -> None:
+    ana, ben, _ = await add_three_members(world)
+    await ben.send('/remind "Report" "every day 12:00" to:group')
+    await ben.send('/remind "Own" "every day 12:00"')
+    await ben.send("/member leave")
+    response = await world.advance(days=3)
     assert len([post for post in response.posts if post.startswith("Reminder")]) == 3
-    assert (await ana.says("/reminder cancel N-1")).ok
-    assert await entries(world, "N-1") == ["reminder.added", "reminder.cancelled"]
+    assert (await ana.send("/reminder cancel N-1")).ok
+    assert await list_audit_kinds(world, "N-1") == ["reminder.added", "reminder.cancelled"]
 
 
-async def test_a_closed_group_reminds_nobody(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/remind "Report" "every day 12:00" to:group')
-    assert (await ana.says("/group close reason:Done sure:yes")).ok
-    assert "Stop" not in (await ana.says("/reminder list")).text
-    assert not [post for post in (await world.passes(days=3)).posts if post.startswith("Reminder")]
+async def test_closed_group_sends_no_reminders(world: World) -> None:
+    ana, *_ = await add_three_members(world)
+    await ana.send('/remind "Report" "every day 12:00" to:group')
+    assert (await ana.send("/group close reason:Done sure:yes")).ok
+    assert "Stop" not in (await ana.send("/reminder list")).text
+    assert not [post for post in (await world.advance(days=3)).posts if post.startswith("Reminder")]
 
 
-async def test_what_does_not_fit_is_refused(world: World) -> None:
-    ana, *_ = await three(world)
+async def test_invalid_times_and_recurrences_are_rejected(world: World) -> None:
+    ana, *_ = await add_three_members(world)
     for line, code, text in [
         ('"Tea" yesterday', ErrorCode.MALFORMED, "has passed"),
         ('"Tea" "in 6 years"', ErrorCode.MALFORMED, "more than 5 years away"),
@@ -219,30 +226,30 @@ async def test_what_does_not_fit_is_refused(world: World) -> None:
         ('"Tea" "every 5 minutes"', ErrorCode.MALFORMED, "The shortest rhythm is once an hour"),
         ('"Tea" hourly to:group', ErrorCode.MALFORMED, "A group is reminded once a day at most."),
     ]:
-        response = await ana.says(f"/reminder add {line}")
-        assert response.why is code, line
+        response = await ana.send(f"/reminder add {line}")
+        assert response.error_code is code, line
         assert text in response.text
 
 
-async def test_observers_remind_themselves_only(world: World) -> None:
-    await three(world)
-    dan = world.person("dan")
-    await dan.says("/member join civil role:observer")
-    assert (await dan.says('/reminder add "Tea" tomorrow')).ok
-    assert (await dan.says('/reminder add "Tea" tomorrow to:group')).why is ErrorCode.NOT_ALLOWED
+async def test_observer_can_add_only_personal_reminders(world: World) -> None:
+    await add_three_members(world)
+    dan = world.get_actor("dan")
+    await dan.send("/member join civil role:observer")
+    assert (await dan.send('/reminder add "Tea" tomorrow')).ok
+    assert (await dan.send('/reminder add "Tea" tomorrow to:group')).error_code is ErrorCode.NOT_ALLOWED
 
 
-async def test_nobody_sets_too_many(world: World) -> None:
-    ana, *_ = await three(world)
-    await in_a_row(world, [(ana, '/reminder add "Tea" tomorrow')] * 50)
-    assert "You have 50 reminders. Stop one first" in (await ana.says('/reminder add "Tea" tomorrow')).text
+async def test_number_of_reminders_is_limited(world: World) -> None:
+    ana, *_ = await add_three_members(world)
+    await send_batch(world, [(ana, '/reminder add "Tea" tomorrow')] * 50)
+    assert "You have 50 reminders. Stop one first" in (await ana.send('/reminder add "Tea" tomorrow')).text
 
 
-async def test_a_private_message_needs_no_group_to_remind_oneself(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/group create "Coffee"', "#coffee")
-    assert "Wed 2 Dec, 10:00" in (await ana.whispers('/remind "Call" tomorrow 10:00')).text, "as in Berlin"
-    await ana.says('/remind "Grind" friday', "#coffee")
-    listed = (await ana.whispers("/reminder list")).text
+async def test_personal_reminder_in_a_direct_message_needs_no_group(world: World) -> None:
+    ana, *_ = await add_three_members(world)
+    await ana.send('/group create "Coffee"', "#coffee")
+    assert "Wed 2 Dec, 10:00" in (await ana.send_dm('/remind "Call" tomorrow 10:00')).text, "as in Berlin"
+    await ana.send('/remind "Grind" friday', "#coffee")
+    listed = (await ana.send_dm("/reminder list")).text
     assert listed.index("Call") < listed.index("Grind")
-    assert "Which group do you mean?" in (await ana.whispers('/remind group "Call" tomorrow')).text
+    assert "Which group do you mean?" in (await ana.send_dm('/remind group "Call" tomorrow')).text

@@ -2,37 +2,37 @@
 
 from __future__ import annotations
 
-from tests.support.expected_views import as_in_book, written
+from tests.support.expected_views import assert_matches_view, render_notation
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import GOVERNMENT, seated
+from tests.support.scenarios.poll_group import GOVERNMENT, create_group_with
 
 
-async def test_what_was_set(world: World) -> None:
-    (ana,) = await seated(world, ana=GOVERNMENT)
-    await ana.says('/remind "Send the report" "friday 15:00"')
-    as_in_book("remind-saved", world.answer, due="Fri 4 Dec, 15:00", text="Send the report")
-    await world.passes(days=4)
-    assert written(world.card("Send the report", "dm:ana")) == [
+async def test_confirmation_and_reminder_match_expected_views(world: World) -> None:
+    (ana,) = await create_group_with(world, ana=GOVERNMENT)
+    await ana.send('/remind "Send the report" "friday 15:00"')
+    assert_matches_view("remind-saved", world.last_response, due="Fri 4 Dec, 15:00", text="Send the report")
+    await world.advance(days=4)
+    assert render_notation(world.get_message("Send the report", "dm:ana")) == [
         "**Reminder:** Send the report",
         "[Mark as done] [Later]",
     ]
 
 
-async def test_the_window(world: World) -> None:
-    (ana,) = await seated(world, ana=GOVERNMENT)
-    await ana.says("/remind")
-    as_in_book("new-reminder", world.answer)
+async def test_new_reminder_form_matches_expected_view(world: World) -> None:
+    (ana,) = await create_group_with(world, ana=GOVERNMENT)
+    await ana.send("/remind")
+    assert_matches_view("new-reminder", world.last_response)
 
 
-async def test_my_reminders(world: World) -> None:
-    (ana,) = await seated(world, ana=GOVERNMENT)
-    await ana.says('/remind "Send the report" "friday 15:00"')
-    await ana.says('/remind "Write the agenda" "every monday 9:00"')
-    await ana.says("/reminder list")
-    as_in_book(
+async def test_reminder_list_matches_expected_view(world: World) -> None:
+    (ana,) = await create_group_with(world, ana=GOVERNMENT)
+    await ana.send('/remind "Send the report" "friday 15:00"')
+    await ana.send('/remind "Write the agenda" "every monday 9:00"')
+    await ana.send("/reminder list")
+    assert_matches_view(
         "my-reminders",
-        world.answer,
-        change={". Every Monday, 9:00": ", every Monday at 09:00"},
+        world.last_response,
+        replacements={". Every Monday, 9:00": ", every Monday at 09:00"},
         text="Send the report",
         due="Fri 4 Dec, 15:00",
         text2="Write the agenda",

@@ -11,7 +11,7 @@ import pytest
 
 from storage.rotation import turns
 from tests.support.harness import START, World
-from tests.support.scenarios.rotations import WEEK, four
+from tests.support.scenarios.rotations import WEEK, create_rotation_group
 
 PARIS = ZoneInfo("Europe/Paris")
 
@@ -19,18 +19,18 @@ PARIS = ZoneInfo("Europe/Paris")
 @pytest.mark.parametrize(
     "start_date", [datetime(2027, 3, 14, tzinfo=UTC), datetime(2027, 10, 17, tzinfo=UTC)]
 )
-async def test_the_hour_stays_when_clocks_change(world: World, start_date: datetime) -> None:
+async def test_turns_keep_their_local_time_across_daylight_saving(world: World, start_date: datetime) -> None:
     """Turns start on Sundays at 02:30. In spring that time is skipped once, and the turn starts at 03:00."""
-    people = await four(world)
-    await people["zed"].says("/group set zone:Paris")
-    world.stage.clock.move_to(start_date)
-    await world.restarts()
-    assert (await people["zed"].says('/rota create "scribe" "every sunday 2:30"')).ok
+    people = await create_rotation_group(world)
+    await people["zed"].send("/group set zone:Paris")
+    world.simulation.clock.advance_to(start_date)
+    await world.restart()
+    assert (await people["zed"].send('/rota create "scribe" "every sunday 2:30"')).ok
     for _ in range(5):
-        await world.passes(days=7)
-        await world.restarts()
-    started_turns = await world.reads(
-        lambda tx: [turn for turn in turns.of_rota(tx, 1) if turn.starts_at < world.now]
+        await world.advance(days=7)
+        await world.restart()
+    started_turns = await world.read_db(
+        lambda tx: [turn for turn in turns.list_for_rotation(tx, 1) if turn.starts_at < world.now]
     )
     assert {turn.state for turn in started_turns} == {"over", "running"}
     local_starts = [turn.starts_at.astimezone(PARIS) for turn in started_turns]
@@ -39,5 +39,5 @@ async def test_the_hour_stays_when_clocks_change(world: World, start_date: datet
     assert hours.pop((3, 0), 0) == (start_date.month == 3)
     assert set(hours) == {(2, 30)}
     assert len({start.utcoffset() for start in local_starts}) == 2, "the clocks changed meanwhile"
-    assert "fit together" in (await people["zed"].says("/record verify")).text
+    assert "fit together" in (await people["zed"].send("/record verify")).text
     assert world.now > START

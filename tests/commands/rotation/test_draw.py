@@ -5,78 +5,78 @@ from __future__ import annotations
 import pytest
 
 from bot.errors import ErrorCode
-from bot.models.random_draw import draw_order, read_pool
+from bot.models.random_draw import draw_order, parse_pool
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import facts
-from tests.support.scenarios.rotations import CREATE, four, holders
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import list_audit_facts
+from tests.support.scenarios.rotations import CREATE_ROTATION_LINE, create_rotation_group, list_turn_holders
+from tests.support.snapshot import cached_setup
 
 ANNOUNCE = '/rota draw R-1 "EuroMillions of friday | DAX of friday"'
 VALUES = ("3 7 21 30", "9319")
 
 
-@played_once
-async def announced(world: World) -> dict[str, Actor]:
-    people = await four(world)
-    await people["zed"].says(CREATE)
-    response = await people["zed"].says(ANNOUNCE)
+@cached_setup
+async def announce_draw(world: World) -> dict[str, Actor]:
+    people = await create_rotation_group(world)
+    await people["zed"].send(CREATE_ROTATION_LINE)
+    response = await people["zed"].send(ANNOUNCE)
     assert response.ok, response.text
-    assert "The order will be drawn" in response.post()
-    assert "Who takes part: 1 ana, 2 ben, 3 cleo and 4 dan" in response.post()
-    assert "EuroMillions of friday and DAX of friday" in response.post()
+    assert "The order will be drawn" in response.get_post()
+    assert "Who takes part: 1 ana, 2 ben, 3 cleo and 4 dan" in response.get_post()
+    assert "EuroMillions of friday and DAX of friday" in response.get_post()
     return people
 
 
-async def test_the_order_is_what_anybody_gets_from_the_same_numbers(world: World) -> None:
-    people = await announced(world)
-    response = await people["zed"].says(f'/rota draw R-1 "{VALUES[0]} | {VALUES[1]}"')
-    pool = read_pool("ana\nben\ncleo\ndan")
+async def test_order_can_be_reproduced_from_the_same_numbers(world: World) -> None:
+    people = await announce_draw(world)
+    response = await people["zed"].send(f'/rota draw R-1 "{VALUES[0]} | {VALUES[1]}"')
+    pool = parse_pool("ana\nben\ncleo\ndan")
     expected = [pool[position - 1] for position in draw_order(VALUES, len(pool))]
     assert f"Order: {', '.join(expected[:3])} and {expected[3]}" in response.text
     assert 'convenor draw --pool FILE --source "3 7 21 30" --source "9319" --pick 4' in " ".join(
-        response.post().split()
+        response.get_post().split()
     )
-    assert (await holders(world))[:4] == expected
-    (entry,) = await facts(world, "rota.drawn")
+    assert (await list_turn_holders(world))[:4] == expected
+    (entry,) = await list_audit_facts(world, "rota.drawn")
     assert entry["values"] == list(VALUES)
-    assert (await facts(world, "rota.draw_announced"))[0]["sources"] == [
+    assert (await list_audit_facts(world, "rota.draw_announced"))[0]["sources"] == [
         "EuroMillions of friday",
         "DAX of friday",
     ]
 
 
-async def test_numbers_need_an_announcement(world: World) -> None:
-    people = await four(world)
-    await people["zed"].says(CREATE)
-    response = await people["zed"].says('/rota draw R-1 "3 7 21 30"')
-    assert response.why is ErrorCode.MALFORMED
+async def test_numbers_are_rejected_before_sources_are_announced(world: World) -> None:
+    people = await create_rotation_group(world)
+    await people["zed"].send(CREATE_ROTATION_LINE)
+    response = await people["zed"].send('/rota draw R-1 "3 7 21 30"')
+    assert response.error_code is ErrorCode.MALFORMED
     assert "No sources were announced yet" in response.text
 
 
 @pytest.mark.parametrize("text", ["3 7 21 30", "3 7 | 1 | 2"])
-async def test_each_source_has_its_numbers(world: World, text: str) -> None:
-    people = await announced(world)
-    response = await people["zed"].says(f'/rota draw R-1 "{text}"')
-    assert response.why is ErrorCode.MALFORMED
+async def test_each_announced_source_needs_numbers(world: World, text: str) -> None:
+    people = await announce_draw(world)
+    response = await people["zed"].send(f'/rota draw R-1 "{text}"')
+    assert response.error_code is ErrorCode.MALFORMED
     assert "2 sources were announced" in response.text
 
 
-async def test_one_source_that_is_no_number_draws_nothing(world: World) -> None:
-    people = await announced(world)
-    response = await people["zed"].says('/rota draw R-1 "3 7 21 30 | nine"')
-    assert response.why is ErrorCode.MALFORMED
-    assert await facts(world, "rota.drawn") == []
+async def test_non_numeric_value_draws_nothing(world: World) -> None:
+    people = await announce_draw(world)
+    response = await people["zed"].send('/rota draw R-1 "3 7 21 30 | nine"')
+    assert response.error_code is ErrorCode.MALFORMED
+    assert await list_audit_facts(world, "rota.drawn") == []
 
 
-async def test_sources_are_announced_anew_as_long_as_nothing_is_drawn(world: World) -> None:
-    people = await announced(world)
-    assert (await people["zed"].says('/rota draw R-1 "the lottery of saturday"')).ok
-    assert (await people["zed"].says('/rota draw R-1 "8 9"')).ok
-    assert len(await facts(world, "rota.draw_announced")) == 2
+async def test_sources_can_be_replaced_until_the_draw(world: World) -> None:
+    people = await announce_draw(world)
+    assert (await people["zed"].send('/rota draw R-1 "the lottery of saturday"')).ok
+    assert (await people["zed"].send('/rota draw R-1 "8 9"')).ok
+    assert len(await list_audit_facts(world, "rota.draw_announced")) == 2
 
 
-async def test_nobody_to_draw(world: World) -> None:
-    zed = world.person("zed")
-    await zed.says('/group create "Tea"')
-    await zed.says(CREATE)
-    assert (await zed.says(ANNOUNCE)).why is ErrorCode.CONFLICT
+async def test_draw_is_rejected_for_an_empty_pool(world: World) -> None:
+    zed = world.get_actor("zed")
+    await zed.send('/group create "Tea"')
+    await zed.send(CREATE_ROTATION_LINE)
+    assert (await zed.send(ANNOUNCE)).error_code is ErrorCode.CONFLICT

@@ -9,14 +9,22 @@ from itertools import pairwise
 import pytest
 
 from bot.errors import ErrorCode
-from commands.rotation.summaries import dates
+from commands.rotation.summaries import list_calendar_events
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
-from tests.support.scenarios.rotations import CREATE, FIRST, WEEK, begun, four, holders, waits
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with
+from tests.support.scenarios.rotations import (
+    CREATE_ROTATION_LINE,
+    FIRST_TURN_START,
+    WEEK,
+    create_rotation_group,
+    list_turn_holders,
+    read_inbox_text,
+    start_rotation,
+)
 
 
-async def test_what_is_refused(world: World) -> None:
-    people = await four(world)
+async def test_invalid_rotation_commands_are_rejected(world: World) -> None:
+    people = await create_rotation_group(world)
     for line, code, expected in [
         ('/rota create "scribe" "never"', ErrorCode.MALFORMED, "every"),
         ('/rota create "scribe" "every 30 february"', ErrorCode.MALFORMED, "never such a day"),
@@ -27,17 +35,17 @@ async def test_what_is_refused(world: World) -> None:
         ("/rota show R-9", ErrorCode.NOT_FOUND, "no such rotation"),
         ("/rota show T-99", ErrorCode.NOT_FOUND, "no such turn"),
     ]:
-        response = await people["zed"].says(line)
-        assert response.why is code, response.text
+        response = await people["zed"].send(line)
+        assert response.error_code is code, response.text
         assert expected in response.text
 
 
-async def test_one_person_does_not_get_two_roles_at_the_same_meeting(world: World) -> None:
-    zed, *_ = await seated(world, zed="", ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
-    await zed.says(CREATE)
-    await zed.says(CREATE.replace("facilitator", "scribe"))
-    await world.passes(days=60)
-    first, second = await holders(world, 1), await holders(world, 2)
+async def test_nobody_holds_two_roles_at_the_same_time(world: World) -> None:
+    zed, *_ = await create_group_with(world, zed="", ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
+    await zed.send(CREATE_ROTATION_LINE)
+    await zed.send(CREATE_ROTATION_LINE.replace("facilitator", "scribe"))
+    await world.advance(days=60)
+    first, second = await list_turn_holders(world, 1), await list_turn_holders(world, 2)
     assert len(first) == len(second) >= 12
     assert all(facilitator != scribe for facilitator, scribe in zip(first, second, strict=True))
     for names in (first, second):
@@ -45,183 +53,186 @@ async def test_one_person_does_not_get_two_roles_at_the_same_meeting(world: Worl
         assert max(counts) - min(counts) <= 1
 
 
-async def test_who_has_the_turn_now_does_not_give_up_a_later_one_by_mistake(world: World) -> None:
-    _, (first, *_) = await begun(world)
-    assert (await first.says("/turn yes")).ok
-    await world.passes(days=7)
-    assert (await first.says("/turn no")).text.startswith("Your turn has begun.")
+async def test_bare_decline_during_a_turn_does_not_decline_a_later_one(world: World) -> None:
+    _, (first, *_) = await start_rotation(world)
+    assert (await first.send("/turn yes")).ok
+    await world.advance(days=7)
+    assert (await first.send("/turn no")).text.startswith("Your turn has begun.")
 
 
-async def test_who_is_away_is_passed_over(world: World) -> None:
-    people, (first, second, *_) = await begun(world)
-    assert (await second.says("/member away since:2026-12-10 until:2027-12-01")).ok
-    upcoming = await holders(world)
+async def test_absent_member_is_skipped(world: World) -> None:
+    people, (first, second, *_) = await start_rotation(world)
+    assert (await second.send("/member away since:2026-12-10 until:2027-12-01")).ok
+    upcoming = await list_turn_holders(world)
     assert upcoming[0] == first.name
     assert second.name not in upcoming
-    response = await first.says("/member away since:2026-12-07 until:2026-12-09")
-    new = (await holders(world))[0]
+    response = await first.send("/member away since:2026-12-07 until:2026-12-09")
+    new = (await list_turn_holders(world))[0]
     assert new != first.name
     assert f"{new} takes your turn." in response.text
-    assert "Can you facilitate" in await waits(people[new])
-    response = await people["zed"].says(f"/away since:2026-12-07 until:2026-12-09 who:@{new}")
-    assert f"{(await holders(world))[0]} takes the turn." in response.text
+    assert "Can you facilitate" in await read_inbox_text(people[new])
+    response = await people["zed"].send(f"/away since:2026-12-07 until:2026-12-09 who:@{new}")
+    assert f"{(await list_turn_holders(world))[0]} takes the turn." in response.text
 
 
-async def test_who_said_yes_and_is_away_keeps_the_turn(world: World) -> None:
-    _, (first, *_) = await begun(world)
-    assert (await first.says("/rota confirm")).ok
-    await first.says("/member away since:2026-12-07 until:2026-12-09")
-    assert (await holders(world))[0] == first.name
+async def test_member_who_accepted_keeps_the_turn_despite_an_absence(world: World) -> None:
+    _, (first, *_) = await start_rotation(world)
+    assert (await first.send("/rota confirm")).ok
+    await first.send("/member away since:2026-12-07 until:2026-12-09")
+    assert (await list_turn_holders(world))[0] == first.name
 
 
-async def test_the_backup_is_asked_when_somebody_goes_away_during_their_turn(world: World) -> None:
-    _, (first, second, third, _) = await begun(world)
-    await world.passes_until(FIRST + timedelta(days=1))
-    assert "is asked" not in (await first.says("/away today")).text, "that is soon over"
+async def test_backup_is_asked_when_the_holder_goes_away_during_the_turn(world: World) -> None:
+    _, (first, second, third, _) = await start_rotation(world)
+    await world.advance_to(FIRST_TURN_START + timedelta(days=1))
+    assert "is asked" not in (await first.send("/away today")).text, "that is soon over"
     question = f"{first.name} is away. Can you facilitate until Mon 14 Dec?"
-    response = await first.says("/away friday")
+    response = await first.send("/away friday")
     assert f"{second.name} is asked to take over." in response.text
-    assert [question in text for text in response.told(second.name)] == [True]
-    await first.presses("Undo")
-    assert question not in await waits(second)
-    await first.says("/away friday")
-    assert (await second.says("/turn no")).text.startswith("No problem.")
-    await second.says("/away friday")
-    assert question in await waits(third), "the next one"
-    response = await third.says("/turn yes")
+    assert [question in text for text in response.list_dms(second.name)] == [True]
+    await first.click("Undo")
+    assert question not in await read_inbox_text(second)
+    await first.send("/away friday")
+    assert (await second.send("/turn no")).text.startswith("No problem.")
+    await second.send("/away friday")
+    assert question in await read_inbox_text(third), "the next one"
+    response = await third.send("/turn yes")
     assert response.text.startswith("You facilitate now, until Mon 14 Dec.")
-    assert f"Facilitator until Mon 14 Dec: {third.name}." in response.post()
-    assert (await third.says('/poll open "May I?"')).ok
-    assert (await first.says('/poll open "And I?"')).why is ErrorCode.NOT_ALLOWED
+    assert f"Facilitator until Mon 14 Dec: {third.name}." in response.get_post()
+    assert (await third.send('/poll open "May I?"')).ok
+    assert (await first.send('/poll open "And I?"')).error_code is ErrorCode.NOT_ALLOWED
 
 
-async def test_the_backup_is_asked_on_the_day_when_somebody_goes(world: World) -> None:
-    _, (first, second, *_) = await begun(world)
-    await world.passes_until(FIRST + timedelta(days=1))
-    await first.says("/away 11 december - 13 december")
-    assert "is away" not in await waits(second)
-    await world.passes(days=2)
-    assert f"{first.name} is away." in await waits(second)
-    await world.passes(days=3)
-    assert "is away" not in await waits(second), "they are back"
+async def test_backup_is_asked_only_while_the_holder_is_away(world: World) -> None:
+    _, (first, second, *_) = await start_rotation(world)
+    await world.advance_to(FIRST_TURN_START + timedelta(days=1))
+    await first.send("/away 11 december - 13 december")
+    assert "is away" not in await read_inbox_text(second)
+    await world.advance(days=2)
+    assert f"{first.name} is away." in await read_inbox_text(second)
+    await world.advance(days=3)
+    assert "is away" not in await read_inbox_text(second), "they are back"
 
 
-async def test_nobody_is_chosen_who_is_away_or_no_member(world: World) -> None:
-    people, (first, _, third, _) = await begun(world)
-    await third.says("/member away since:2026-12-07 until:2026-12-09")
-    response = await people["zed"].says(f'/rota override T-1 @{third.name} "knows it well"')
+async def test_turn_cannot_be_given_to_an_absent_or_ineligible_person(world: World) -> None:
+    people, (first, _, third, _) = await start_rotation(world)
+    await third.send("/member away since:2026-12-07 until:2026-12-09")
+    response = await people["zed"].send(f'/rota override T-1 @{third.name} "knows it well"')
     assert response.text == f"{third.name} is away until Wed 9 Dec."
-    assert (await first.says(f"/rota swap T-1 @{third.name}")).why is ErrorCode.CONFLICT
-    assert (await first.says("/rota swap T-1 @zed")).why is ErrorCode.CONFLICT, (
+    assert (await first.send(f"/rota swap T-1 @{third.name}")).error_code is ErrorCode.CONFLICT
+    assert (await first.send("/rota swap T-1 @zed")).error_code is ErrorCode.CONFLICT, (
         "he speaks for no stakeholder group"
     )
-    assert (await people["zed"].says('/rota override T-1 @stranger "who?"')).why is ErrorCode.NOT_FOUND
+    assert (await people["zed"].send('/rota override T-1 @stranger "who?"')).error_code is ErrorCode.NOT_FOUND
 
 
-async def test_who_stays_out_can_take_part_again(world: World) -> None:
-    _, (first, *_) = await begun(world)
-    await first.says("/rota next")
-    assert (await first.presses("Leave me out")).text.startswith("You no longer take turns.")
-    assert first.name not in await holders(world)
-    await first.says("/rota next")
-    assert (await first.presses("Take part again")).text.startswith("You take part again.")
-    assert first.name in await holders(world)
+async def test_member_can_opt_out_and_back_in(world: World) -> None:
+    _, (first, *_) = await start_rotation(world)
+    await first.send("/rota next")
+    assert (await first.click("Leave me out")).text.startswith("You no longer take turns.")
+    assert first.name not in await list_turn_holders(world)
+    await first.send("/rota next")
+    assert (await first.click("Take part again")).text.startswith("You take part again.")
+    assert first.name in await list_turn_holders(world)
 
 
 @pytest.mark.parametrize(
     "command", ["/member leave", '/member remove @{name} "moved"', "/member role @{name} observer"]
 )
-async def test_who_leaves_hands_their_turns_on(world: World, command: str) -> None:
-    people, (first, *_) = await begun(world)
+async def test_turns_of_a_departed_member_are_reassigned(world: World, command: str) -> None:
+    people, (first, *_) = await start_rotation(world)
     actor = first if command == "/member leave" else people["zed"]
-    response = await actor.says(command.format(name=first.name))
+    response = await actor.send(command.format(name=first.name))
     assert response.ok, response.text
-    await world.passes(hours="remove" in command)  # A removal can be undone for an hour.
-    upcoming = await holders(world)
+    await world.advance(hours="remove" in command)  # A removal can be undone for an hour.
+    upcoming = await list_turn_holders(world)
     assert first.name not in upcoming
     assert "" not in upcoming
-    assert "Can you facilitate" in await waits(people[upcoming[0]])
+    assert "Can you facilitate" in await read_inbox_text(people[upcoming[0]])
 
 
-async def test_who_leaves_in_the_middle_of_a_turn_loses_its_rights(world: World) -> None:
-    people, (first, second, *_) = await begun(world)
-    await world.passes_until(FIRST + timedelta(minutes=1))
-    assert (await first.says("/member leave")).ok
-    assert "Nobody facilitates now." in await waits(people["zed"])
-    assert (await first.says("/member join government")).ok
-    assert (await first.says('/poll open "More tea?"')).why is ErrorCode.NOT_ALLOWED
-    assert (await people["zed"].says(f'/rota override T-1 @{second.name} "steps in"')).ok
-    assert (await second.says('/poll open "More tea?"')).ok
+async def test_leaving_during_a_turn_revokes_its_permissions(world: World) -> None:
+    people, (first, second, *_) = await start_rotation(world)
+    await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
+    assert (await first.send("/member leave")).ok
+    assert "Nobody facilitates now." in await read_inbox_text(people["zed"])
+    assert (await first.send("/member join government")).ok
+    assert (await first.send('/poll open "More tea?"')).error_code is ErrorCode.NOT_ALLOWED
+    assert (await people["zed"].send(f'/rota override T-1 @{second.name} "steps in"')).ok
+    assert (await second.send('/poll open "More tea?"')).ok
 
 
-async def test_a_backup_who_leaves_is_replaced(world: World) -> None:
-    people, (first, second, *_) = await begun(world)
-    await world.passes_until(FIRST + timedelta(minutes=1))
-    assert f"Backup: {second.name}" in (await first.says("/rota next")).text
-    assert (await second.says("/member leave")).ok
-    backup = (await first.says("/rota next")).text.partition("Backup: ")[2].partition(".")[0]
+async def test_backup_who_leaves_is_replaced(world: World) -> None:
+    people, (first, second, *_) = await start_rotation(world)
+    await world.advance_to(FIRST_TURN_START + timedelta(minutes=1))
+    assert f"Backup: {second.name}" in (await first.send("/rota next")).text
+    assert (await second.send("/member leave")).ok
+    backup = (await first.send("/rota next")).text.partition("Backup: ")[2].partition(".")[0]
     assert backup in people.keys() - {first.name, second.name}
 
 
-async def test_who_comes_gets_a_turn_that_nobody_could_have(world: World) -> None:
-    (zed,) = await seated(world, zed="")
-    assert "nobody can take a turn yet" in (await zed.says(CREATE)).text
-    await world.passes(hours=6)
-    assert "Nobody can facilitate from Tue 8 Dec." in await waits(zed)
-    ana = world.person("ana")
-    await ana.says("/member join government")
-    assert set(await holders(world)) == {"ana"}
-    assert "Can you facilitate" in await waits(ana)
+async def test_new_member_gets_an_unassigned_turn(world: World) -> None:
+    (zed,) = await create_group_with(world, zed="")
+    assert "nobody can take a turn yet" in (await zed.send(CREATE_ROTATION_LINE)).text
+    await world.advance(hours=6)
+    assert "Nobody can facilitate from Tue 8 Dec." in await read_inbox_text(zed)
+    ana = world.get_actor("ana")
+    await ana.send("/member join government")
+    assert set(await list_turn_holders(world)) == {"ana"}
+    assert "Can you facilitate" in await read_inbox_text(ana)
 
 
-async def test_some_stakeholder_groups_and_two_for_each_turn(world: World) -> None:
-    people = await four(world)
-    await people["zed"].says(f'{CREATE} pool:"government | {PRIVATE}"')
-    assert set(await holders(world)) == {"ana", "ben"}
-    await people["zed"].says(f"{CREATE.replace('facilitator', 'scribe')} holders:2")
-    for pair in await holders(world, 2):
+async def test_rotation_can_have_a_limited_pool_or_two_holders(world: World) -> None:
+    people = await create_rotation_group(world)
+    await people["zed"].send(f'{CREATE_ROTATION_LINE} pool:"government | {PRIVATE}"')
+    assert set(await list_turn_holders(world)) == {"ana", "ben"}
+    await people["zed"].send(f"{CREATE_ROTATION_LINE.replace('facilitator', 'scribe')} holders:2")
+    for pair in await list_turn_holders(world, 2):
         assert len(set(pair.split("+"))) == 2
 
 
-async def test_a_calendar_hears_of_turns_and_of_their_end(world: World) -> None:
-    people, _ = await begun(world)
-    before = {event.uid: event for event in await world.reads(lambda tx: list(dates(tx, 1, world.now)))}
+async def test_calendar_lists_turns_and_cancels_them_when_the_group_closes(world: World) -> None:
+    people, _ = await start_rotation(world)
+    before = {
+        event.uid: event
+        for event in await world.read_db(lambda tx: list(list_calendar_events(tx, 1, world.now)))
+    }
     assert len(before) >= 6
-    await people["zed"].says("/group close reason:over sure:yes")
-    after = await world.reads(lambda tx: list(dates(tx, 1, world.now - WEEK)))
-    assert all(event.cancelled and event.sequence > before[event.uid].sequence for event in after)
-    assert not (await world.passes(days=40)).posts
+    await people["zed"].send("/group close reason:over sure:yes")
+    after = await world.read_db(lambda tx: list(list_calendar_events(tx, 1, world.now - WEEK)))
+    assert all(event.is_canceled and event.sequence > before[event.uid].sequence for event in after)
+    assert not (await world.advance(days=40)).posts
 
 
-async def test_a_role_moves_with_each_turn(world: World) -> None:
-    ana, ben, _ = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=GOVERNMENT)
-    await ben.gets("@facilitator")  # This creates the role on the platform.
+async def test_platform_role_follows_the_current_holder(world: World) -> None:
+    ana, ben, _ = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=GOVERNMENT)
+    await ben.add_platform_role("@facilitator")  # This creates the role on the platform.
     line = '/rota create facilitator "every monday" badge:'
-    assert "There is no role or user group @nobody here." in (await ana.says(line + "@nobody")).text
-    assert (await ana.says(line + "@facilitator")).ok
-    assignments = [post.text for post in (await world.passes(days=28)).step.posts if "&" in post.channel]
+    assert "There is no role or user group @nobody here." in (await ana.send(line + "@nobody")).text
+    assert (await ana.send(line + "@facilitator")).ok
+    assignments = [post.text for post in (await world.advance(days=28)).step.posts if "&" in post.channel]
     assert {"@facilitator: ana", "@facilitator: ben", "@facilitator: cleo"} <= {*assignments}
     assert all(previous != following for previous, following in pairwise(assignments))
-    assert (await ana.says("/rota end R-1")).ok
-    assert not any("&" in message.channel.channel for message in world.stage.recorder.messages.values())
+    assert (await ana.send("/rota end R-1")).ok
+    assert not any("&" in message.channel.channel for message in world.simulation.recorder.messages.values())
 
 
-async def test_named_people_take_turns_and_the_welcome_names_the_guide(world: World) -> None:
+async def test_named_members_rotate_and_the_welcome_names_the_guide(world: World) -> None:
     """Named members get equal turns, although Ana has no stakeholder group and Ben and Eve share one."""
-    ana, ben, cleo, eve, fay = world.people("ana", "ben", "cleo", "eve", "fay")
-    await ana.says('/group create "Tea"')
+    ana, ben, cleo, eve, fay = world.get_actors("ana", "ben", "cleo", "eve", "fay")
+    await ana.send('/group create "Tea"')
     for actor in (ben, cleo, eve):
-        await actor.says("/join government")
+        await actor.send("/join government")
     for pool, expected in (("@ben, government", "not both"), ("@ben, @zoe", "is not a member")):
-        assert expected in (await ana.says(f'/rota create "guide" "every monday" pool:"{pool}"')).text
-    assert (await ana.says('/rota create "Guía" "every monday" pool:"@ben @eve, me"')).ok
-    order = (await ana.says("/rota show R-1")).text
+        assert expected in (await ana.send(f'/rota create "guide" "every monday" pool:"{pool}"')).text
+    assert (await ana.send('/rota create "Guía" "every monday" pool:"@ben @eve, me"')).ok
+    order = (await ana.send("/rota show R-1")).text
     assert "Next is the person with the fewest turns." in order
     first = re.findall(r"\b(ana|ben|cleo|eve)\b", order)
     assert sorted(first[:3]) == ["ana", "ben", "eve"]
     assert "cleo" not in first
-    assert "guide" not in (await world.person("gus").says("/join government")).text, "no turn has begun"
-    await world.passes(days=7)
-    assert f"Your guide: {first[0]}." in (await fay.says("/join government")).text
-    await ana.says("/member add @hal government")
-    assert f"Your guide: {first[0]}." in (await world.person("hal").says("/me")).text
+    assert "guide" not in (await world.get_actor("gus").send("/join government")).text, "no turn has begun"
+    await world.advance(days=7)
+    assert f"Your guide: {first[0]}." in (await fay.send("/join government")).text
+    await ana.send("/member add @hal government")
+    assert f"Your guide: {first[0]}." in (await world.get_actor("hal").send("/me")).text

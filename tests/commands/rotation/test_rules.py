@@ -13,115 +13,123 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from commands.rotation.rules.confirmation import backup_asked, last_day
-from commands.rotation.rules.order import Assignment, FutureTurn, PastTurn, Share, Terms, levels, plan
-from storage.rotation.pools import Participant, PoolMember
+from commands.rotation.rules.confirmation import get_backup_request_time, get_last_day
+from commands.rotation.rules.order import (
+    FutureTurn,
+    OrderOptions,
+    PastTurn,
+    PlannedAssignment,
+    SharingRule,
+    compute_loads,
+    plan_turns,
+)
+from storage.rotation.pools import PoolMember, TurnHolder
 from storage.rotation.turns import Turn
 
 DAY, WEEK = timedelta(days=1), timedelta(weeks=1)
 START = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 LONG_AGO = START - 100 * DAY
-TURNS, LONG = 75, 260
+TURN_COUNT, LONG_TURN_COUNT = 75, 260
 
 
-def person(number: int, stakeholder: int, region: str = "", since: datetime = LONG_AGO) -> PoolMember:
+def make_member(number: int, stakeholder: int, region: str = "", since: datetime = LONG_AGO) -> PoolMember:
     return PoolMember(number, f"member {number}", stakeholder, region, since)
 
 
-def of_sizes(*sizes: int) -> list[PoolMember]:
+def make_pool(*sizes: int) -> list[PoolMember]:
     """Build a pool with one stakeholder group of each given size, numbered from 1."""
     groups = [group for group, size in enumerate(sizes, 1) for _ in range(size)]
-    return [person(number, group) for number, group in enumerate(groups, 1)]
+    return [make_member(number, group) for number, group in enumerate(groups, 1)]
 
 
-def held(people: list[PoolMember], terms: Terms, turns: int) -> list[PastTurn]:
+def simulate_turns(people: list[PoolMember], policy: OrderOptions, count: int) -> list[PastTurn]:
     """Assign `count` weekly turns, each when it is due."""
     slots: list[PastTurn] = []
-    for index in range(turns):
-        (assigned,) = plan(people, terms, slots, [FutureTurn(starts=START + index * WEEK)])
+    for index in range(count):
+        (assigned,) = plan_turns(people, policy, slots, [FutureTurn(starts_at=START + index * WEEK)])
         if assigned.holders:
             slots.append(PastTurn(START + index * WEEK, assigned.holders))
     return slots
 
 
-def by_group(slots: list[PastTurn]) -> Counter[int]:
-    return Counter(holder.stakeholder for slot in slots for holder in slot.holders)
+def count_by_stakeholder(slots: list[PastTurn]) -> Counter[int]:
+    return Counter(holder.stakeholder_id for slot in slots for holder in slot.holders)
 
 
-def by_person(slots: list[PastTurn]) -> Counter[int]:
+def count_by_member(slots: list[PastTurn]) -> Counter[int]:
     return Counter(holder.number for slot in slots for holder in slot.holders)
 
 
-sizes = st.lists(st.integers(1, 5), min_size=1, max_size=5)
-seeds = st.text("0123456789abcdef", min_size=8, max_size=8)
+GROUP_SIZES = st.lists(st.integers(1, 5), min_size=1, max_size=5)
+SEEDS = st.text("0123456789abcdef", min_size=8, max_size=8)
 
 
 # Long-term fairness
 
 
 @settings(max_examples=10)
-@given(sizes, seeds)
-def test_shares_differ_by_one_turn_at_most_when_all_are_available(sizes: list[int], seed: str) -> None:
-    people = of_sizes(*sizes)
-    slots = held(people, Terms(seed=seed), TURNS)
-    assert len(slots) == TURNS
+@given(GROUP_SIZES, SEEDS)
+def test_shares_differ_by_at_most_one_turn_when_all_are_available(sizes: list[int], seed: str) -> None:
+    people = make_pool(*sizes)
+    slots = simulate_turns(people, OrderOptions(seed=seed), TURN_COUNT)
+    assert len(slots) == TURN_COUNT
     count: Counter[int] = Counter(dict.fromkeys(range(1, len(sizes) + 1), 0))
     for slot in slots:
-        count[slot.holders[0].stakeholder] += 1
+        count[slot.holders[0].stakeholder_id] += 1
         assert max(count.values()) - min(count.values()) <= 1
     for before, after in pairwise(slots):
-        assert len(sizes) == 1 or before.holders[0].stakeholder != after.holders[0].stakeholder
-    turns_by_member = by_person(slots)
+        assert len(sizes) == 1 or before.holders[0].stakeholder_id != after.holders[0].stakeholder_id
+    turns_by_member = count_by_member(slots)
     for group in range(1, len(sizes) + 1):
-        served = [turns_by_member[member.number] for member in people if member.stakeholder == group]
+        served = [turns_by_member[member.number] for member in people if member.stakeholder_id == group]
         assert max(served) - min(served) <= 1
 
 
 @settings(max_examples=4)
-@given(sizes, seeds, st.integers(2, 3))
+@given(GROUP_SIZES, SEEDS, st.integers(2, 3))
 def test_co_holders_come_from_different_stakeholder_groups(sizes: list[int], seed: str, holders: int) -> None:
-    people = of_sizes(*sizes)
-    slots = held(people, Terms(seed=seed, holders=holders), 100)
+    people = make_pool(*sizes)
+    slots = simulate_turns(people, OrderOptions(seed=seed, holders_per_turn=holders), 100)
     for slot in slots:
         assert (
             len({holder.number for holder in slot.holders}) == len(slot.holders) == min(holders, len(people))
         )
-        groups = {holder.stakeholder for holder in slot.holders}
+        groups = {holder.stakeholder_id for holder in slot.holders}
         if len(sizes) >= holders:
             assert len(groups) == holders
     if len(sizes) >= holders:
-        counts = by_group(slots).values()
+        counts = count_by_stakeholder(slots).values()
         assert max(counts) - min(counts) <= 1
 
 
 @settings(max_examples=3)
-@given(sizes, seeds, st.data())
-def test_nobody_is_starved_by_absences(sizes: list[int], seed: str, data: st.DataObject) -> None:
+@given(GROUP_SIZES, SEEDS, st.data())
+def test_absences_starve_nobody(sizes: list[int], seed: str, data: st.DataObject) -> None:
     """Only available members are chosen, stakeholder groups alternate, and every wait is bounded."""
-    people = of_sizes(*sizes)
-    spans = st.tuples(st.integers(0, LONG - 1), st.integers(1, 60))
+    people = make_pool(*sizes)
+    spans = st.tuples(st.integers(0, LONG_TURN_COUNT - 1), st.integers(1, 60))
     people = [
         member._replace(
-            away=tuple((START + since * WEEK, START + (since + length) * WEEK) for since, length in away)
+            absences=tuple((START + since * WEEK, START + (since + length) * WEEK) for since, length in away)
         )
         for member in people
         for away in [data.draw(st.lists(spans, max_size=3))]
     ]
-    policy = Terms(seed=seed)
+    policy = OrderOptions(seed=seed)
     slots: list[PastTurn] = []
     turns_waited: Counter[int] = Counter()
-    for index in range(LONG):
+    for index in range(LONG_TURN_COUNT):
         starts_at = START + index * WEEK
-        able = {member.number for member in people if not any(a <= starts_at < b for a, b in member.away)}
-        (assigned,) = plan(people, policy, slots, [FutureTurn(starts=starts_at)])
+        able = {member.number for member in people if not any(a <= starts_at < b for a, b in member.absences)}
+        (assigned,) = plan_turns(people, policy, slots, [FutureTurn(starts_at=starts_at)])
         assert bool(assigned.holders) == bool(able)
         if not assigned.holders:
             continue
         (holder,) = assigned.holders
         assert holder.number in able
-        groups = {member.stakeholder for member in people if member.number in able}
+        groups = {member.stakeholder_id for member in people if member.number in able}
         if slots and len(groups) > 1:
-            assert holder.stakeholder != slots[-1].holders[0].stakeholder
+            assert holder.stakeholder_id != slots[-1].holders[0].stakeholder_id
         slots.append(PastTurn(starts_at, assigned.holders))
         for number in able:
             turns_waited[number] += 1
@@ -131,54 +139,65 @@ def test_nobody_is_starved_by_absences(sizes: list[int], seed: str, data: st.Dat
 
 
 @settings(max_examples=10)
-@given(sizes, seeds, st.data())
-def test_the_same_values_give_the_same_rota(sizes: list[int], seed: str, data: st.DataObject) -> None:
-    people = of_sizes(*sizes)
+@given(GROUP_SIZES, SEEDS, st.data())
+def test_order_does_not_depend_on_the_order_of_the_pool(
+    sizes: list[int], seed: str, data: st.DataObject
+) -> None:
+    people = make_pool(*sizes)
     shuffled = data.draw(st.permutations(people))
-    assert held(people, Terms(seed=seed), 60) == held(shuffled, Terms(seed=seed), 60)
+    assert simulate_turns(people, OrderOptions(seed=seed), 60) == simulate_turns(
+        shuffled, OrderOptions(seed=seed), 60
+    )
 
 
 @settings(max_examples=4)
-@given(st.lists(st.integers(1, 4), min_size=3, max_size=5), seeds, st.data())
+@given(st.lists(st.integers(1, 4), min_size=3, max_size=5), SEEDS, st.data())
 def test_swaps_and_declines_even_out(sizes: list[int], seed: str, data: st.DataObject) -> None:
     """After enough uneventful turns, shares differ by at most one, between and within stakeholder groups.
 
     This needs three groups: with two, neither could catch up without serving twice in a row.
     """
-    people, policy = of_sizes(*sizes), Terms(seed=seed)
-    swaps = set(data.draw(st.lists(st.integers(0, TURNS - 1), max_size=60)))
-    declines = set(data.draw(st.lists(st.integers(0, TURNS - 1), max_size=60)))
+    people, policy = make_pool(*sizes), OrderOptions(seed=seed)
+    swaps = set(data.draw(st.lists(st.integers(0, TURN_COUNT - 1), max_size=60)))
+    declines = set(data.draw(st.lists(st.integers(0, TURN_COUNT - 1), max_size=60)))
     slots: list[PastTurn] = []
-    settled: tuple[Participant, ...] = ()
-    for index in range(TURNS):
+    settled: tuple[TurnHolder, ...] = ()
+    for index in range(TURN_COUNT):
         starts_at = START + index * WEEK
-        first = FutureTurn(starts=starts_at, holders=settled, settled=bool(settled))
-        current, following = plan(people, policy, slots, [first, FutureTurn(starts=starts_at + WEEK)])
+        first = FutureTurn(starts_at=starts_at, holders=settled, is_assigned=bool(settled))
+        current, following = plan_turns(
+            people, policy, slots, [first, FutureTurn(starts_at=starts_at + WEEK)]
+        )
         if not settled and index in declines:
             barred = frozenset(member.number for member in current.holders)
-            current, following = plan(
-                people, policy, slots, [replace(first, barred=barred), FutureTurn(starts=starts_at + WEEK)]
+            current, following = plan_turns(
+                people,
+                policy,
+                slots,
+                [replace(first, excluded=barred), FutureTurn(starts_at=starts_at + WEEK)],
             )
         holders, settled = current.holders, ()
-        if index in swaps and index + 1 < TURNS and holders and following.holders:
+        if index in swaps and index + 1 < TURN_COUNT and holders and following.holders:
             holders, settled = following.holders, holders
         if holders:
             slots.append(PastTurn(starts_at, holders))
-    steady = held_on(people, policy, slots, 4 * len(people))
-    counts = by_group(steady)
+    steady = continue_turns(people, policy, slots, 4 * len(people))
+    counts = count_by_stakeholder(steady)
     assert max(counts.values()) - min(counts.values()) <= 1
-    turns_by_member = by_person(steady)
+    turns_by_member = count_by_member(steady)
     for group in counts:
-        served = [turns_by_member[member.number] for member in people if member.stakeholder == group]
+        served = [turns_by_member[member.number] for member in people if member.stakeholder_id == group]
         assert max(served) - min(served) <= 1
 
 
-def held_on(people: list[PoolMember], terms: Terms, slots: list[PastTurn], turns: int) -> list[PastTurn]:
+def continue_turns(
+    people: list[PoolMember], policy: OrderOptions, slots: list[PastTurn], count: int
+) -> list[PastTurn]:
     """Return the history extended by `count` uneventful weekly turns."""
     slots = list(slots)
-    for _ in range(turns):
-        starts_at = slots[-1].starts + WEEK
-        (assigned,) = plan(people, terms, slots, [FutureTurn(starts=starts_at)])
+    for _ in range(count):
+        starts_at = slots[-1].starts_at + WEEK
+        (assigned,) = plan_turns(people, policy, slots, [FutureTurn(starts_at=starts_at)])
         slots.append(PastTurn(starts_at, assigned.holders))
     return slots
 
@@ -186,85 +205,100 @@ def held_on(people: list[PoolMember], terms: Terms, slots: list[PastTurn], turns
 # Shares
 
 
-def test_by_members_a_group_of_one_serves_by_its_size() -> None:
-    people = of_sizes(5, 4, 2, 1)
-    count = by_group(held(people, Terms(seed="x", share=Share.MEMBERS), 120))
+def test_proportional_shares_follow_stakeholder_group_sizes() -> None:
+    people = make_pool(5, 4, 2, 1)
+    count = count_by_stakeholder(
+        simulate_turns(people, OrderOptions(seed="x", share=SharingRule.MEMBERS), 120)
+    )
     assert count == {1: 50, 2: 40, 3: 20, 4: 10}
 
 
-def test_by_members_no_group_serves_twice_running_either() -> None:
-    slots = held(of_sizes(9, 1, 1), Terms(seed="x", share=Share.MEMBERS), 40)
-    assert by_group(slots) == {1: 20, 2: 10, 3: 10}
+def test_proportional_shares_never_give_a_group_consecutive_turns() -> None:
+    slots = simulate_turns(make_pool(9, 1, 1), OrderOptions(seed="x", share=SharingRule.MEMBERS), 40)
+    assert count_by_stakeholder(slots) == {1: 20, 2: 10, 3: 10}
 
 
-def test_inside_a_group_regions_take_turns() -> None:
-    people = [person(1, 1, region="Africa"), *(person(n, 1, region="Europe") for n in (2, 3))]
-    count = by_person(held(people, Terms(seed="x"), 40))
+def test_regions_alternate_within_a_stakeholder_group() -> None:
+    people = [make_member(1, 1, region="Africa"), *(make_member(n, 1, region="Europe") for n in (2, 3))]
+    count = count_by_member(simulate_turns(people, OrderOptions(seed="x"), 40))
     assert count == {1: 20, 2: 10, 3: 10}
 
 
 # Newcomers
 
 
-def test_who_comes_later_begins_level() -> None:
-    slots = held(of_sizes(2, 2), Terms(seed="x"), 40)
-    joined_at = slots[-1].starts + DAY
-    people = [*of_sizes(2, 2), person(9, 1, since=joined_at), person(10, 3, since=joined_at)]
-    later = held_on(people, Terms(seed="x"), slots, 30)[40:]
-    count = by_group(later)
+def test_newcomers_do_not_catch_up_on_past_turns() -> None:
+    slots = simulate_turns(make_pool(2, 2), OrderOptions(seed="x"), 40)
+    joined_at = slots[-1].starts_at + DAY
+    people = [*make_pool(2, 2), make_member(9, 1, since=joined_at), make_member(10, 3, since=joined_at)]
+    later = continue_turns(people, OrderOptions(seed="x"), slots, 30)[40:]
+    count = count_by_stakeholder(later)
     assert max(count.values()) - min(count.values()) <= 1, "a new group does not make up for what was before"
-    turns_by_member = by_person(later)
+    turns_by_member = count_by_member(later)
     assert max(turns_by_member[n] for n in (1, 2, 9)) - min(turns_by_member[n] for n in (1, 2, 9)) <= 1
 
 
-def test_levels_begin_with_the_least_that_was_there() -> None:
+def test_newcomer_starts_at_the_lowest_existing_load() -> None:
     since = {"a": START, "b": START, "c": START + 10 * DAY}
     served = [(START + day * DAY, key) for day, key in enumerate("aab")]
-    assert {key: int(load) for key, (load, _) in levels(since, served).items()} == {"a": 2, "b": 1, "c": 1}
+    assert {key: int(load) for key, (load, _) in compute_loads(since, served).items()} == {
+        "a": 2,
+        "b": 1,
+        "c": 1,
+    }
 
 
 # Availability
 
 
-def test_who_is_away_is_not_chosen() -> None:
-    people = [person(1, 1)._replace(away=((START, START + DAY),)), person(2, 1)]
-    assert plan(people, Terms(seed="x"), [], [FutureTurn(starts=START)]) == (
-        Assignment((Participant(2, 1),), 0),
+def test_absent_member_is_not_chosen() -> None:
+    people = [make_member(1, 1)._replace(absences=((START, START + DAY),)), make_member(2, 1)]
+    assert plan_turns(people, OrderOptions(seed="x"), [], [FutureTurn(starts_at=START)]) == (
+        PlannedAssignment((TurnHolder(2, 1),), 0),
     )
 
 
-def test_nobody_can() -> None:
-    people = [person(1, 1)._replace(away=((START, START + DAY),))]
-    assert plan(people, Terms(), [], [FutureTurn(starts=START)]) == (Assignment((), 0),)
+def test_turn_is_unassigned_if_nobody_is_available() -> None:
+    people = [make_member(1, 1)._replace(absences=((START, START + DAY),))]
+    assert plan_turns(people, OrderOptions(), [], [FutureTurn(starts_at=START)]) == (
+        PlannedAssignment((), 0),
+    )
 
 
 @settings(max_examples=4)
-@given(st.lists(st.integers(1, 3), min_size=2, max_size=5), seeds, seeds)
-def test_nobody_has_two_roles_at_once_and_both_stay_fair(sizes: list[int], one: str, two: str) -> None:
+@given(st.lists(st.integers(1, 3), min_size=2, max_size=5), SEEDS, SEEDS)
+def test_parallel_rotations_never_share_a_holder_and_stay_fair(
+    sizes: list[int], first_seed: str, second_seed: str
+) -> None:
     """The second rotation is planned around the first, which is fixed several turns ahead."""
-    people, ahead = of_sizes(*sizes), 6
-    first = held(people, Terms(seed=one), 40 + ahead)
+    people, ahead = make_pool(*sizes), 6
+    first = simulate_turns(people, OrderOptions(seed=first_seed), 40 + ahead)
     second: list[PastTurn] = []
     for index in range(40):
         turns = [
-            FutureTurn(starts=slot.starts, busy=frozenset(holder.number for holder in slot.holders))
+            FutureTurn(starts_at=slot.starts_at, busy=frozenset(holder.number for holder in slot.holders))
             for slot in first[index : index + ahead]
         ]
-        second.append(PastTurn(turns[0].starts, plan(people, Terms(seed=two), second, turns)[0].holders))
+        second.append(
+            PastTurn(
+                turns[0].starts_at,
+                plan_turns(people, OrderOptions(seed=second_seed), second, turns)[0].holders,
+            )
+        )
         assert first[index].holders[0].number != second[index].holders[0].number
-        counts = by_group(second)
+        counts = count_by_stakeholder(second)
         assert max(counts.values()) - min(counts[group] for group in range(1, len(sizes) + 1)) <= 1
 
 
 @settings(max_examples=25)
-@given(seeds, st.integers(0, 2), st.integers(0, 2), st.integers(5, 40), st.integers(1, 8))
-def test_a_year_with_an_absence_a_leaver_and_a_newcomer(
+@given(SEEDS, st.integers(0, 2), st.integers(0, 2), st.integers(5, 40), st.integers(1, 8))
+def test_shares_stay_fair_over_a_year_with_an_absence_a_departure_and_a_newcomer(
     seed: str, away: int, leaver: int, week: int, weeks: int
 ) -> None:
-    people, slots, since = of_sizes(3, 3, 3), list[PastTurn](), START + week * WEEK
+    people, slots, since = make_pool(3, 3, 3), list[PastTurn](), START + week * WEEK
     departed = people[3 * leaver].number
     people = [
-        member._replace(away=((since, since + weeks * WEEK),))
+        member._replace(absences=((since, since + weeks * WEEK),))
         if member.number == people[3 * away + 1].number
         else member
         for member in people
@@ -273,11 +307,11 @@ def test_a_year_with_an_absence_a_leaver_and_a_newcomer(
         starts_at = START + index * WEEK
         if starts_at == since:
             people = [member for member in people if member.number != departed] + [
-                person(99, 3 - away, since=starts_at)
+                make_member(99, 3 - away, since=starts_at)
             ]
-        (assigned,) = plan(people, Terms(seed=seed), slots, [FutureTurn(starts=starts_at)])
+        (assigned,) = plan_turns(people, OrderOptions(seed=seed), slots, [FutureTurn(starts_at=starts_at)])
         slots.append(PastTurn(starts_at, assigned.holders))
-        counts = by_group(slots)
+        counts = count_by_stakeholder(slots)
         assert max(counts.values()) - min(counts[group] for group in (1, 2, 3)) <= 1
 
 
@@ -298,13 +332,13 @@ def test_a_year_with_an_absence_a_leaver_and_a_newcomer(
         ((2026, 12, 7, 9), (2026, 12, 7, 15), (2026, 12, 7)),
     ],
 )
-def test_the_last_day_of_a_turn(
+def test_last_day_of_a_turn_is_the_day_before_the_next_starts(
     starts: tuple[int, ...], ends: tuple[int, ...], last: tuple[int, int, int]
 ) -> None:
     paris = ZoneInfo("Europe/Paris")
     begins, over = datetime(*starts, tzinfo=paris), datetime(*ends, tzinfo=paris)  # type: ignore[arg-type, misc]
     days: dict[str, Any] = {"starts_at": begins, "ends_at": over, "timezone": "Europe/Paris"}
-    assert last_day(Turn.model_construct(**days)).astimezone(paris).date() == date(*last)
+    assert get_last_day(Turn.model_construct(**days)).astimezone(paris).date() == date(*last)
 
 
 @pytest.mark.parametrize(
@@ -316,74 +350,86 @@ def test_the_last_day_of_a_turn(
         ((7, 9), (4, 15), (7, 15)),  # The weekend is skipped, so the turn has already begun.
     ],
 )
-def test_when_the_backup_is_asked(
+def test_backup_is_asked_on_a_working_day_before_the_turn(
     starts: tuple[int, int], asked_on: tuple[int, int], backup: tuple[int, int]
 ) -> None:
     """Each pair is a day and an hour in December 2026."""
     begins, asked_at, expected = (
         datetime(2026, 12, day, hour, tzinfo=UTC) for day, hour in (starts, asked_on, backup)
     )
-    assert backup_asked(begins, asked_at, "UTC") == expected
+    assert get_backup_request_time(begins, asked_at, "UTC") == expected
 
 
 # Breaking ties
 
 
-def test_the_lot_decides_what_is_equal_and_a_draw_goes_before_it() -> None:
-    people = of_sizes(4)
-    by_seed = {held(people, Terms(seed=str(n)), 1)[0].holders[0].number for n in range(40)}
+def test_seed_breaks_ties_unless_an_order_was_drawn() -> None:
+    people = make_pool(4)
+    by_seed = {simulate_turns(people, OrderOptions(seed=str(n)), 1)[0].holders[0].number for n in range(40)}
     assert by_seed == {1, 2, 3, 4}
-    drawn = held(people, Terms(seed="x", drawn=(3, 1, 4, 2)), 8)
+    drawn = simulate_turns(people, OrderOptions(seed="x", drawn_order=(3, 1, 4, 2)), 8)
     assert [slot.holders[0].number for slot in drawn] == [3, 1, 4, 2, 3, 1, 4, 2]
 
 
 # Planning
 
 
-def test_the_plan_leaves_what_is_settled_and_goes_round_it() -> None:
-    people = of_sizes(1, 1, 1)
-    fixed = FutureTurn(starts=START + WEEK, holders=(Participant(1, 1),), settled=True)
-    planned = plan(
-        people, Terms(seed="x"), [], [FutureTurn(starts=START), fixed, FutureTurn(starts=START + 2 * WEEK)]
+def test_plan_keeps_settled_turns_and_works_around_them() -> None:
+    people = make_pool(1, 1, 1)
+    fixed = FutureTurn(starts_at=START + WEEK, holders=(TurnHolder(1, 1),), is_assigned=True)
+    planned = plan_turns(
+        people,
+        OrderOptions(seed="x"),
+        [],
+        [FutureTurn(starts_at=START), fixed, FutureTurn(starts_at=START + 2 * WEEK)],
     )
-    assert planned[1].holders == (Participant(1, 1),)
+    assert planned[1].holders == (TurnHolder(1, 1),)
     assert {planned[0].holders[0].number, planned[2].holders[0].number} == {2, 3}
 
 
-def test_a_settled_turn_that_lost_its_holder_gets_another_one() -> None:
-    people = of_sizes(2, 1)
-    (assigned,) = plan(people, Terms(), [], [FutureTurn(starts=START, barred=frozenset({1}), settled=True)])
+def test_settled_turn_without_a_holder_is_reassigned() -> None:
+    people = make_pool(2, 1)
+    (assigned,) = plan_turns(
+        people, OrderOptions(), [], [FutureTurn(starts_at=START, excluded=frozenset({1}), is_assigned=True)]
+    )
     assert [holder.number in (2, 3) for holder in assigned.holders] == [True]
 
 
-def test_the_deputy_is_of_another_stakeholder_group_if_there_is_one() -> None:
-    for assigned in plan(
-        of_sizes(3, 1), Terms(seed="x"), [], [FutureTurn(starts=START + n * WEEK) for n in range(6)]
+def test_backup_comes_from_another_stakeholder_group_if_possible() -> None:
+    for assigned in plan_turns(
+        make_pool(3, 1),
+        OrderOptions(seed="x"),
+        [],
+        [FutureTurn(starts_at=START + n * WEEK) for n in range(6)],
     ):
         groups = {1: 1, 2: 1, 3: 1, 4: 2}
-        assert groups[assigned.deputy] != assigned.holders[0].stakeholder
-    (alone,) = plan(of_sizes(3), Terms(), [], [FutureTurn(starts=START)])
-    assert alone.deputy in {1, 2, 3} - {alone.holders[0].number}
+        assert groups[assigned.backup] != assigned.holders[0].stakeholder_id
+    (alone,) = plan_turns(make_pool(3), OrderOptions(), [], [FutureTurn(starts_at=START)])
+    assert alone.backup in {1, 2, 3} - {alone.holders[0].number}
 
 
-def test_a_deputy_who_was_named_stays() -> None:
-    people = of_sizes(1, 1, 1)
+def test_named_backup_is_kept() -> None:
+    people = make_pool(1, 1, 1)
     for backup in (2, 3):
-        turn = FutureTurn(starts=START, holders=(Participant(1, 1),), settled=True, deputy=backup)
-        assert plan(people, Terms(seed="x"), [], [turn])[0].deputy == backup
+        turn = FutureTurn(starts_at=START, holders=(TurnHolder(1, 1),), is_assigned=True, backup=backup)
+        assert plan_turns(people, OrderOptions(seed="x"), [], [turn])[0].backup == backup
 
 
-def test_the_deputy_has_no_other_role_while_somebody_else_is_free() -> None:
+def test_backup_has_no_other_role_while_someone_else_is_free() -> None:
     turn = FutureTurn(
-        starts=START, holders=(Participant(1, 1),), busy=frozenset({2}), backups=frozenset({3}), settled=True
+        starts_at=START,
+        holders=(TurnHolder(1, 1),),
+        busy=frozenset({2}),
+        other_backups=frozenset({3}),
+        is_assigned=True,
     )
-    for people, backup in ((of_sizes(1, 1, 1, 1), 4), (of_sizes(1, 1), 2)):
-        assert plan(people, Terms(), [], [turn])[0].deputy == backup
+    for people, backup in ((make_pool(1, 1, 1, 1), 4), (make_pool(1, 1), 2)):
+        assert plan_turns(people, OrderOptions(), [], [turn])[0].backup == backup
 
 
-def test_nobody_is_their_own_deputy() -> None:
+def test_holder_is_never_their_own_backup() -> None:
     """The backup has taken over the turn, in a pool with a single stakeholder group."""
     turn = FutureTurn(
-        starts=START, holders=(Participant(2, 1),), barred=frozenset({1}), settled=True, deputy=2
+        starts_at=START, holders=(TurnHolder(2, 1),), excluded=frozenset({1}), is_assigned=True, backup=2
     )
-    assert plan(of_sizes(3), Terms(), [], [turn])[0].deputy == 3
+    assert plan_turns(make_pool(3), OrderOptions(), [], [turn])[0].backup == 3

@@ -5,29 +5,31 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.models.interactions import RequestSource
-from tests.support.harness import Actor, World, text_of
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, in_a_row, seated
-from tests.support.snapshot import played_once
+from tests.support.harness import Actor, World, format_response
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with, send_batch
+from tests.support.snapshot import cached_setup
 
-THIRTY = range(1, 31)
+DEFAULT_ITEM_NUMBERS = range(1, 31)
 
 
-@played_once
-async def adopted(world: World, numbers: range | tuple[int, ...] = THIRTY, but: str = "") -> list[Actor]:
+@cached_setup
+async def adopt_report(
+    world: World, numbers: range | tuple[int, ...] = DEFAULT_ITEM_NUMBERS, rejected_item: str = ""
+) -> list[Actor]:
     """Adopt a multipart report as D-1, except for `rejected_item`. Return Ana (coordinator), Ben and Cleo."""
-    ana, *others = actors = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
+    ana, *others = actors = await create_group_with(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
     items = " | ".join(f"{number}. Recommendation {number}" for number in numbers)
-    assert (await ana.says(f'/poll "Adopt the review" parts:"{items}" closes:"in 4 days"')).ok
-    lines = ("/vote P-1 yes", f"/vote P-1.{but} no") if but else ("/vote P-1 yes",)
-    await in_a_row(world, ((actor, line) for actor in actors for line in lines))
-    await world.passes(days=4)
+    assert (await ana.send(f'/poll "Adopt the review" parts:"{items}" closes:"in 4 days"')).ok
+    lines = ("/vote P-1 yes", f"/vote P-1.{rejected_item} no") if rejected_item else ("/vote P-1 yes",)
+    await send_batch(world, ((actor, line) for actor in actors for line in lines))
+    await world.advance(days=4)
     return [ana, *others]
 
 
-async def on_page(actor: Actor, path: str, **given: str) -> str:
+async def read_as_page(actor: Actor, path: str, **arguments: str) -> str:
     """Return the text that a command shows to a member on the web."""
-    request = replace(actor.request(""), source=RequestSource.PAGE, path=path, given=given)
-    return text_of(await actor.world.sends(request))
+    request = replace(actor.make_request(""), source=RequestSource.PAGE, path=path, arguments=arguments)
+    return format_response(await actor.world.dispatch(request))
 
 
 # The quarterly updates from 2022 to 2024 on ICANN's review of competition, consumer trust and consumer

@@ -3,20 +3,20 @@
 from __future__ import annotations
 
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, create_group_with
+from tests.support.snapshot import cached_setup
 
 
-@played_once
-async def with_eve(world: World, *, agreed: bool = True) -> list[Actor]:
+@cached_setup
+async def create_group_with_alternate(world: World, *, agreed: bool = True) -> list[Actor]:
     """Create a group and return Ana, Ben (both government), Dan (civil society) and the observer Eve.
 
     If `agreed`, Eve is Ben's alternate.
     """
-    ana, ben, dan = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, dan=CIVIL)
-    eve = world.person("eve")
-    assert (await eve.says("/member join government role:observer")).ok
+    ana, ben, dan = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, dan=CIVIL)
+    eve = world.get_actor("eve")
+    assert (await eve.send("/member join government role:observer")).ok
     if agreed:
-        assert (await ben.says("/member alternate @eve")).ok
-        assert (await eve.says("/member alternate @ben change:accept")).ok
+        assert (await ben.send("/member alternate @eve")).ok
+        assert (await eve.send("/member alternate @ben change:accept")).ok
     return [ana, ben, dan, eve]

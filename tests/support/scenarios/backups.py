@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from bot.app.restore import restore
-from storage.db.backup import copy
+from bot.app.restore import restore_backup
+from storage.db.backup import create_backup as copy
 from storage.db.database import Database
-from tests.support.harness import Heard, World
+from tests.support.harness import InteractionResult, World
 
 
-def backed_up(world: World, name: str = "copy.db") -> Path:
+def create_backup(world: World, name: str = "copy.db") -> Path:
     """Back up the running application's SQLite database and return the path of the backup."""
     database = Database(world.url)
     assert database.path is not None
@@ -19,19 +19,19 @@ def backed_up(world: World, name: str = "copy.db") -> Path:
     return target
 
 
-def put_in_place(copy: Path, url: str) -> None:
+def replace_database_file(backup: Path, url: str) -> None:
     """Replace the SQLite database at `url`, and its auxiliary files, with a backup."""
     path = Database(url).path
     assert path is not None
     for file in path.parent.glob(f"{path.name}*"):
         file.unlink()
-    copy.rename(path)
+    backup.rename(path)
 
 
-async def restored(world: World, copy: Path) -> Heard:
+async def restore_from_backup(world: World, backup: Path) -> InteractionResult:
     """Stop the application, restore a backup and start again. Return the messages posted afterwards."""
-    await world.stage.close()
-    put_in_place(copy, world.url)
-    await restore(world.url, None, world.stage.clock)
-    await world.stage.open()
-    return await world.passes(seconds=0)
+    await world.simulation.close()
+    replace_database_file(backup, world.url)
+    await restore_backup(world.url, None, world.simulation.clock)
+    await world.simulation.open()
+    return await world.advance(seconds=0)

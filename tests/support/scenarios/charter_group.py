@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, in_a_row
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, send_batch
+from tests.support.snapshot import cached_setup
 
-TEA = {
+TEN_MEMBERS = {
     "ana": (GOVERNMENT, "Ministry of Tea"),
     "ben": (GOVERNMENT, "Ministry of Cups"),
     "bob": (GOVERNMENT, "Ministry of Milk"),
@@ -21,27 +21,27 @@ TEA = {
 """Stakeholder group and affiliation by name. Three members share one affiliation, spelled in different ways."""
 
 
-@played_once
-async def ten(world: World) -> dict[str, Actor]:
+@cached_setup
+async def create_group_of_ten(world: World) -> dict[str, Actor]:
     """Create a group with `TEN_MEMBERS`, coordinated by Ana, and return the actors by name."""
-    actors = dict(zip(TEA, world.people(*TEA), strict=True))
-    assert (await actors["ana"].says('/group create "Tea"')).ok
-    for name, (stakeholder, affiliation) in TEA.items():
+    actors = dict(zip(TEN_MEMBERS, world.get_actors(*TEN_MEMBERS), strict=True))
+    assert (await actors["ana"].send('/group create "Tea"')).ok
+    for name, (stakeholder, affiliation) in TEN_MEMBERS.items():
         option = f' affiliation:"{affiliation}"' if affiliation else ""
-        assert (await actors[name].says(f'/member join "{stakeholder}"{option}')).ok
+        assert (await actors[name].send(f'/member join "{stakeholder}"{option}')).ok
     return actors
 
 
-async def tea(world: World, charter: str) -> dict[str, Actor]:
+async def create_group_with_charter(world: World, charter: str) -> dict[str, Actor]:
     """Create the group of ten and adopt a charter."""
-    actors = await ten(world)
-    adopted = await actors["ana"].says(f"/group charter propose {charter}")
+    actors = await create_group_of_ten(world)
+    adopted = await actors["ana"].send(f"/group charter propose {charter}")
     assert adopted.ok, adopted.text
     return actors
 
 
-async def votes(actors: dict[str, Actor], poll: str, **said: str) -> None:
+async def cast_votes_by_choice(actors: dict[str, Actor], poll: str, **voters_by_choice: str) -> None:
     """Cast votes given as `agree="ana ben"`. Use `object_` for an objection."""
-    for choice, names in said.items():
+    for choice, names in voters_by_choice.items():
         line = f"/poll vote {poll} " + ('object reason:"a risk"' if choice == "object_" else choice)
-        await in_a_row(actors["ana"].world, ((actors[name], line) for name in names.split()))
+        await send_batch(actors["ana"].world, ((actors[name], line) for name in names.split()))

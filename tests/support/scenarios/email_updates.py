@@ -10,35 +10,35 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.models.interactions import PlatformInfo, Reply, Request, RequestSource
 from bot.system import generate_key
 from tests.support.harness import format_response
-from tests.support.site import Site, Visitor, link_in, text_of
+from tests.support.site import Site, WebClient, get_email_link, get_email_text
 
 OTHERS = ("Ben", "Chloe", "Diego", "Efua", "Hana")
 GROUP = "Coastal Data WG"
 
 
-def day(number: int, hour: int, minute: int = 0) -> datetime:
+def in_december(day_of_month: int, hour: int, minute: int = 0) -> datetime:
     """Return a UTC time in December 2026, whose 7th is a Monday."""
-    return datetime(2026, 12, number, hour, minute, tzinfo=UTC)
+    return datetime(2026, 12, day_of_month, hour, minute, tzinfo=UTC)
 
 
 @dataclass
-class Six:
+class EmailUpdatesGroup:
     """A group coordinated by Ana, with each member's web client and received emails."""
 
     site: Site
-    mails: dict[str, list[EmailMessage]] = field(default_factory=dict)
-    browsers: dict[str, Visitor] = field(default_factory=dict)
+    emails: dict[str, list[EmailMessage]] = field(default_factory=dict)
+    clients: dict[str, WebClient] = field(default_factory=dict)
 
-    async def begins(self) -> None:
+    async def create(self) -> None:
         """Create the group, and pass its first poll so that every invitation is accepted."""
         people = "\n".join(f"{name}, {name.lower()}@coast.example" for name in OTHERS)
         arguments = {"name": GROUP, "rules": "majority", "zone": "UTC", "people": people, "send": "yes"}
-        await self.ana("group create", **arguments, ask="Shall we begin?")
-        await self.until(day(1, 12))
+        await self.submit_as_ana("group create", **arguments, ask="Shall we begin?")
+        await self.advance_to(in_december(1, 12))
         await self.vote("P-1", "Shall we begin?")
-        await self.ana("poll close", poll="P-1")
+        await self.submit_as_ana("poll close", poll="P-1")
 
-    async def ana(self, path: str, /, **given: str) -> str:
+    async def submit_as_ana(self, path: str, /, **arguments: str) -> str:
         """Submit a command as Ana, assert that it is accepted, and return the reply's text."""
         account, platform_info = AccountRef("web", "", "ana"), PlatformInfo("Ana", "ana@coast.example")
         channel = (
@@ -46,37 +46,44 @@ class Six:
             if path == "group create"
             else ChannelRef("web", "", "coastal-data-wg")
         )
-        response = await self.site.world.sends(
+        response = await self.site.world.dispatch(
             Request(
                 generate_key(),
                 account,
                 channel,
                 RequestSource.FORM,
                 path=path,
-                given=given,
-                known=platform_info,
+                arguments=arguments,
+                platform_info=platform_info,
             )
         )
         assert isinstance(response, Reply), response
         assert response.accepted, format_response(response)
         return format_response(response)
 
-    async def until(self, moment: datetime) -> None:
+    async def advance_to(self, target: datetime) -> None:
         """Advance the clock and file the emails that arrive under their recipients' names."""
-        await self.site.world.passes_until(moment)
-        for email in self.site.letters.take():
-            self.mails.setdefault(str(email["To"]).partition("@")[0].title(), []).append(email)
+        await self.site.world.advance_to(target)
+        for email in self.site.mail_server.take_emails():
+            self.emails.setdefault(str(email["To"]).partition("@")[0].title(), []).append(email)
 
     async def vote(self, poll: str, question: str, names: tuple[str, ...] = OTHERS) -> None:
         """Have the named members vote yes from the latest email that contains `question`, and Ana directly."""
         for name in names:
-            client = self.browsers.setdefault(name, self.site.visitor())
-            email = next(message for message in reversed(self.mails[name]) if question in text_of(message))
-            assert "You voted yes" in (await client.presses("Yes", await client.reads(link_in(email)))).said
-        await self.ana("poll vote", poll=poll, choice="yes")
+            client = self.clients.setdefault(name, self.site.make_client())
+            email = next(
+                message for message in reversed(self.emails[name]) if question in get_email_text(message)
+            )
+            assert (
+                "You voted yes"
+                in (await client.click("Yes", await client.get(get_email_link(email)))).visible_text
+            )
+        await self.submit_as_ana("poll vote", poll=poll, choice="yes")
 
-    def about(self, name: str, words: str) -> EmailMessage:
+    def get_email(self, name: str, text: str) -> EmailMessage:
         """Return a member's first email whose subject or body contains a text."""
         return next(
-            message for message in self.mails[name] if words in f"{message['Subject']}\n{text_of(message)}"
+            message
+            for message in self.emails[name]
+            if text in f"{message['Subject']}\n{get_email_text(message)}"
         )

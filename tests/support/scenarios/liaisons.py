@@ -2,30 +2,30 @@
 
 from __future__ import annotations
 
-from tests.support.harness import Actor, Heard, World
-from tests.support.snapshot import played_once
+from tests.support.harness import Actor, InteractionResult, World
+from tests.support.snapshot import cached_setup
 
 TEAM, BOARD, SPAM = "#team", "#board", "#spam"
-ASK = '/action "Propose rules for closed names" who:"Drafting team" due:"30 june"'
+LIAISON_REQUEST_LINE = '/action "Propose rules for closed names" who:"Drafting team" due:"30 june"'
 
 
-async def does(actor: Actor, line: str, channel: str = "#main") -> Heard:
+async def send_accepted(actor: Actor, line: str, channel: str = "#main") -> InteractionResult:
     """Send a line that must succeed."""
-    result = await actor.says(line, channel)
+    result = await actor.send(line, channel)
     assert result.ok, f"{line}\n{result.text}"
     return result
 
 
-@played_once
-async def family(world: World) -> list[Actor]:
+@cached_setup
+async def create_council_with_subgroup(world: World) -> list[Actor]:
     """Create the Council (Ana coordinates, with Ben) and its Drafting team (Dan coordinates, with Eve)."""
-    ana, ben, dan, eve = actors = world.people("ana", "ben", "dan", "eve")
-    await does(ana, '/group create "Council"')
-    await does(dan, '/group create "Drafting team"', TEAM)
+    ana, ben, dan, eve = actors = world.get_actors("ana", "ben", "dan", "eve")
+    await send_accepted(ana, '/group create "Council"')
+    await send_accepted(dan, '/group create "Drafting team"', TEAM)
     for actor, channel in ((ana, "#main"), (ben, "#main"), (dan, "#main"), (dan, TEAM), (eve, TEAM)):
-        await does(actor, "/join government", channel)
-    await does(dan, '/group set part_of:Council until:"30 june"', TEAM)
-    await does(dan, "/member leave sure:yes")
-    await does(ana, "/me")
-    assert "Drafting team is part of Council. Mandate until Wed 30 Jun" in (await ana.presses("Agree")).text
+        await send_accepted(actor, "/join government", channel)
+    await send_accepted(dan, '/group set part_of:Council until:"30 june"', TEAM)
+    await send_accepted(dan, "/member leave sure:yes")
+    await send_accepted(ana, "/me")
+    assert "Drafting team is part of Council. Mandate until Wed 30 Jun" in (await ana.click("Agree")).text
     return actors

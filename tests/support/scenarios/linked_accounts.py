@@ -6,40 +6,40 @@ import re
 
 from storage.polls import ballots, polls
 from storage.session import UnitOfWork
-from tests.support.harness import Actor, Heard, World
+from tests.support.harness import Actor, InteractionResult, World
 
 _CODE = re.compile(r"Your code: ([0-9A-Z]{4}-[0-9A-Z]{4}-[0-9A-Z]{4})")
 
 
-async def code_of(actor: Actor) -> str:
+async def request_link_code(actor: Actor) -> str:
     """Request a new code for linking an account, and return it."""
-    result = await actor.whispers("/member link")
+    result = await actor.send_dm("/member link")
     assert result.ok, result.text
     match = _CODE.search(result.text)
     assert match is not None, result.text
     return match[1]
 
 
-async def links(first: Actor, second: Actor) -> Heard:
+async def confirm_account_link(first: Actor, second: Actor) -> InteractionResult:
     """Link the second actor's account to the first actor, and return the result of confirming."""
-    prompt = await second.whispers(f"/member link {await code_of(first)}")
+    prompt = await second.send_dm(f"/member link {await request_link_code(first)}")
     assert prompt.ok, prompt.text
-    return await second.presses("Join them")
+    return await second.click("Join them")
 
 
-async def bind(world: World, known: str, other: str) -> None:
+async def add_linked_account(world: World, name: str, other_name: str) -> None:
     """Link another account to an existing person, and assert that it succeeds."""
-    result = await links(world.person(known), world.person(other))
+    result = await confirm_account_link(world.get_actor(name), world.get_actor(other_name))
     assert result.ok, result.text
 
 
-async def cast(world: World, poll: str) -> int:
+async def count_stored_ballots(world: World, poll: str) -> int:
     """Count the ballots in a poll, whether it is open or secret."""
 
     def query(tx: UnitOfWork) -> int:
         stored_poll = polls.find_by_number(tx, 1, int(poll.removeprefix("P-")), None)
         assert stored_poll is not None
         secret = stored_poll.visibility == "secret"
-        return sum(ballots.turnout(tx, stored_poll.id, secret=secret).values())
+        return sum(ballots.count_turnout(tx, stored_poll.id, secret=secret).values())
 
-    return await world.reads(query)
+    return await world.read_db(query)

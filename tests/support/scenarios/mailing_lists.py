@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from tests.adapters.email.fake_mailing_list import LIST, MailingList
+from tests.adapters.email.fake_mailing_list import LIST_ADDRESS, FakeMailingList
 from tests.support.harness import Actor
-from tests.support.site import text_of
+from tests.support.site import get_email_text
 
 
-async def added(people: MailingList, coordinator: Actor, number: int = 1) -> None:
+async def add_mailing_list(mailing_list: FakeMailingList, coordinator: Actor, number: int = 1) -> None:
     """Add the mailing list as a channel of the group, and confirm it with the emailed code."""
-    assert (await coordinator.says(f"/group home add {LIST}")).ok
-    code = text_of(await people.post(number)).partition("code=")[2].split()[0]
-    assert f"Added: {LIST}." in (await coordinator.says(f"/group allow {code}")).text
+    assert (await coordinator.send(f"/group home add {LIST_ADDRESS}")).ok
+    code = get_email_text(await mailing_list.wait_for_post(number)).partition("code=")[2].split()[0]
+    assert f"Added: {LIST_ADDRESS}." in (await coordinator.send(f"/group allow {code}")).text

@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with
+from tests.support.snapshot import cached_setup
 
 REPORT = "Adopt the final report?"
-FIVE = "1 Purpose | 2 Retention | 3 Access | 4 Costs | 5 Review"
+FIVE_ITEMS = "1 Purpose | 2 Retention | 3 Access | 4 Costs | 5 Review"
 
 
-@played_once
-async def asked(world: World, line: str = f'/call "{REPORT}" parts:"{FIVE}"') -> list[Actor]:
+@cached_setup
+async def open_multipart_poll(
+    world: World, line: str = f'/call "{REPORT}" parts:"{FIVE_ITEMS}"'
+) -> list[Actor]:
     """Create a group and have Ana open the poll. Return Ana, Ben, Cleo and Dan."""
-    actors = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
-    result = await actors[0].says(line)
+    actors = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
+    result = await actors[0].send(line)
     assert result.ok, result.text
     return actors

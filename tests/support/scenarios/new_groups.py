@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from adapters.console.simulation import MAIN, where
+from adapters.console.simulation import MAIN_CHANNEL, make_console_channel
 from bot.models.members import GroupStatus, JoinPolicy
 from storage import audit
 from storage.groups import groups
@@ -10,51 +10,51 @@ from storage.members import memberships
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
-from tests.support.snapshot import played_once
+from tests.support.snapshot import cached_setup
 
 
-@played_once
-async def tea(world: World) -> Actor:
+@cached_setup
+async def create_empty_group(world: World) -> Actor:
     """Create the group "Tea WG" and return its coordinator Ana."""
-    ana = world.person("ana")
-    assert (await ana.says('/group create "Tea WG"')).ok
+    ana = world.get_actor("ana")
+    assert (await ana.send('/group create "Tea WG"')).ok
     return ana
 
 
-@played_once
-async def chartered(world: World, joining: JoinPolicy = JoinPolicy.APPROVED) -> Actor:
+@cached_setup
+async def create_established_group(world: World, join_policy: JoinPolicy = JoinPolicy.APPROVED) -> Actor:
     """Create a group that is past its forming stage and has a given join policy. Return Ana."""
-    ana = await tea(world)
-    await formed(world)
-    assert (await ana.says(f"/group set joining:{joining.value}")).ok
+    ana = await create_empty_group(world)
+    await activate_group(world)
+    assert (await ana.send(f"/group set joining:{join_policy.value}")).ok
     return ana
 
 
-async def formed(world: World) -> None:
+async def activate_group(world: World) -> None:
     """End the forming stage of the group in `#main`, as if its first poll had closed."""
 
     def activate(tx: UnitOfWork) -> None:
-        groups.get_row(tx, group_here(tx)).stage = GroupStatus.ACTIVE
+        groups.get_group_row(tx, get_main_group_id(tx)).status = GroupStatus.ACTIVE
 
     await world.app.store.write(activate)
 
 
-def group_here(tx: UnitOfWork) -> int:
+def get_main_group_id(tx: UnitOfWork) -> int:
     """Return the id of the group in `#main`."""
-    group = groups.find_by_channel(tx, str(where("ana", MAIN)))
+    group = groups.find_by_channel(tx, str(make_console_channel("ana", MAIN_CHANNEL)))
     assert group is not None
     return group.id
 
 
-async def seats_of(world: World) -> dict[str, Member]:
+async def read_memberships(world: World) -> dict[str, Member]:
     """Return the current memberships of the group in `#main`, by name."""
-    return await world.reads(
+    return await world.read_db(
         lambda tx: {
-            membership.name: membership for membership in memberships.list_current(tx, group_here(tx))
+            membership.name: membership for membership in memberships.list_current(tx, get_main_group_id(tx))
         }
     )
 
 
-def record_of(tx: UnitOfWork) -> list[audit.AuditEntry]:
+def list_audit_entries(tx: UnitOfWork) -> list[audit.AuditEntry]:
     """List the audit entries of the group in `#main`."""
-    return list(audit.entries(tx, group_here(tx)))
+    return list(audit.iter_entries(tx, get_main_group_id(tx)))

@@ -9,40 +9,40 @@ from storage import audit
 from storage.members import offices
 from storage.polls import polls, voter_rolls
 from storage.session import UnitOfWork
-from tests.support.harness import Actor, Heard, World
-from tests.support.scenarios.new_groups import group_here, seats_of
-from tests.support.scenarios.poll_group import in_a_row
-from tests.support.snapshot import played_once
+from tests.support.harness import Actor, InteractionResult, World
+from tests.support.scenarios.new_groups import get_main_group_id, read_memberships
+from tests.support.scenarios.poll_group import send_batch
+from tests.support.snapshot import cached_setup
 
 NAMES = ("ana", "ben", "chi", "dan", "eve", "fay", "gus")
 
 
-async def accept(actor: Actor, line: str) -> Heard:
+async def send_ok(actor: Actor, line: str) -> InteractionResult:
     """Send a line that must succeed."""
-    result = await actor.says(line)
+    result = await actor.send(line)
     assert result.ok, f"{line}: {result.text}"
     return result
 
 
-async def refuse(actor: Actor, line: str) -> str:
+async def send_rejected(actor: Actor, line: str) -> str:
     """Send a line that must be refused without changing any membership, and return the reason."""
     before = await list_positions(actor.world)
-    result = await actor.says(line)
+    result = await actor.send(line)
     assert not result.ok, f"{line}: {result.text}"
     assert await list_positions(actor.world) == before
     return " ".join(result.text.split())
 
 
-async def read(actor: Actor, line: str) -> str:
+async def read_reply(actor: Actor, line: str) -> str:
     """Send a line and return the reply's text with its whitespace collapsed."""
-    return " ".join((await actor.says(line)).text.split())
+    return " ".join((await actor.send(line)).text.split())
 
 
 async def list_positions(world: World) -> dict[str, tuple[object, ...]]:
     """Return the office, term and vote of each member."""
-    memberships = await seats_of(world)
+    memberships = await read_memberships(world)
     return {
-        name: (offices.get_office(membership), membership.term_until, membership.votes)
+        name: (offices.get_office(membership), membership.term_ends_at, membership.can_vote)
         for name, membership in memberships.items()
     }
 
@@ -50,7 +50,9 @@ async def list_positions(world: World) -> dict[str, tuple[object, ...]]:
 async def list_holders(world: World, role: Role = Role.COORDINATOR) -> set[str]:
     """Return the names of those who hold an office, including through a platform role."""
     return {
-        name for name, membership in (await seats_of(world)).items() if offices.get_office(membership) is role
+        name
+        for name, membership in (await read_memberships(world)).items()
+        if offices.get_office(membership) is role
     }
 
 
@@ -58,28 +60,30 @@ async def list_roll(world: World, poll: str) -> set[str]:
     """Return the names on a poll's voter roll."""
 
     def query(tx: UnitOfWork) -> set[str]:
-        stored_poll = polls.find_by_number(tx, group_here(tx), int(poll.removeprefix("P-")), None)
+        stored_poll = polls.find_by_number(tx, get_main_group_id(tx), int(poll.removeprefix("P-")), None)
         assert stored_poll is not None
-        names = audit.names(tx, stored_poll.group_id)
-        return {names[n] for *_, numbers in voter_rolls.participants(tx, stored_poll.id) for n in numbers}
+        names = audit.get_participant_names(tx, stored_poll.group_id)
+        return {
+            names[n] for *_, numbers in voter_rolls.list_roll_sections(tx, stored_poll.id) for n in numbers
+        }
 
-    return await world.reads(query)
+    return await world.read_db(query)
 
 
-async def cast(poll: str, choice: str, *voters: Actor) -> None:
+async def cast_ballots(poll: str, choice: str, *voters: Actor) -> None:
     """Cast the same ballot for each voter."""
-    await in_a_row(voters[0].world, ((voter, f'/vote {poll} "{choice}"') for voter in voters))
+    await send_batch(voters[0].world, ((voter, f'/vote {poll} "{choice}"') for voter in voters))
 
 
-@played_once
-async def established(world: World) -> list[Actor]:
+@cached_setup
+async def create_steering_group(world: World) -> list[Actor]:
     """Create a group of seven, coordinated by Ana, and advance 20 days, during which its first poll closes."""
-    ana, *others = actors = world.people(*NAMES)
-    await accept(ana, '/group create "Steering" zone:UTC stakeholders:none')
-    await accept(ana, f"/member add {' '.join(f'@{member.name}' for member in others)}")
-    await accept(ana, '/poll "Tea?" closes:"in 1 hour"')
-    await cast("P-1", "yes", *actors)
-    await world.passes(days=20)
+    ana, *others = actors = world.get_actors(*NAMES)
+    await send_ok(ana, '/group create "Steering" zone:UTC stakeholders:none')
+    await send_ok(ana, f"/member add {' '.join(f'@{member.name}' for member in others)}")
+    await send_ok(ana, '/poll "Tea?" closes:"in 1 hour"')
+    await cast_ballots("P-1", "yes", *actors)
+    await world.advance(days=20)
     return actors
 
 
@@ -87,22 +91,22 @@ async def open_nominations(
     proposer: Actor, *candidates: Actor, role: str = "coordinator", options: str = "", poll: str = "P-2"
 ) -> None:
     """Call for nominations for a week, for a term until the end of 2028, and let the candidates stand."""
-    await accept(proposer, f'/election open "Who?" {role} until:2028-12-31 closes:"in 7 days" {options}')
+    await send_ok(proposer, f'/election open "Who?" {role} until:2028-12-31 closes:"in 7 days" {options}')
     for candidate in candidates:
-        await accept(candidate, f'/election stand {poll} "I am {candidate.name}."')
+        await send_ok(candidate, f'/election stand {poll} "I am {candidate.name}."')
 
 
-async def finish(world: World) -> Heard:
+async def advance_past_poll(world: World) -> InteractionResult:
     """Advance eight days, so that a poll that runs for a week closes."""
-    return await world.passes_until(world.now + timedelta(days=8))
+    return await world.advance_to(world.now + timedelta(days=8))
 
 
-@played_once
-async def with_elected(world: World, role: str) -> list[Actor]:
+@cached_setup
+async def create_group_with_elected(world: World, role: str) -> list[Actor]:
     """Elect Gus until the end of 2028 in P-3, with Fay as the runner-up. Ana remains an appointed coordinator."""
-    ana, *_, fay, gus = actors = await established(world)
+    ana, *_, fay, gus = actors = await create_steering_group(world)
     await open_nominations(ana, gus, fay, role=role)
-    await finish(world)
-    await cast("P-3", "gus > fay", *actors)
-    assert (await finish(world)).outcome().startswith("Elected: gus")
+    await advance_past_poll(world)
+    await cast_ballots("P-3", "gus > fay", *actors)
+    assert (await advance_past_poll(world)).get_poll_outcome().startswith("Elected: gus")
     return actors

@@ -4,18 +4,20 @@ from __future__ import annotations
 
 from bot.blocks import Block, ButtonRow, Paragraph
 from storage.session import UnitOfWork
-from tests.support.expected_views import written
+from tests.support.expected_views import render_notation
 from tests.support.harness import Actor, World
 
 
-async def waiting(world: World, actor: Actor, about: str) -> tuple[Block, ...]:
+async def get_pending_item(world: World, actor: Actor, text: str) -> tuple[Block, ...]:
     """Return the blocks of the actor's only pending item that contains a text."""
     engine = world.app.engine
 
     def query(tx: UnitOfWork) -> list[tuple[Block, ...]]:
-        ctx = engine.make_context(tx, actor.request("/me"), {})
-        return [(Paragraph(item.text), ButtonRow(item.buttons)) for item in engine.registry.waiting(ctx)]
+        ctx = engine.make_context(tx, actor.make_request("/me"), {})
+        return [
+            (Paragraph(item.text), ButtonRow(item.buttons)) for item in engine.registry.list_inbox_items(ctx)
+        ]
 
-    items = await world.reads(query)
-    (match,) = [blocks for blocks in items if about in "\n".join(written(blocks))]
+    items = await world.read_db(query)
+    (match,) = [blocks for blocks in items if text in "\n".join(render_notation(blocks))]
     return match

@@ -11,7 +11,7 @@ from storage.db.registry import metadata
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
 
-SAID = (
+PERSONAL_WORDS = (
     "Leafwise",
     "Polynesia",
     "mouldy",
@@ -24,10 +24,10 @@ SAID = (
     "sick",
 )
 """Words that each occur once in Zoe's profile, statements and reasons."""
-EVERYTHING = {name: sa.select(table) for name, table in metadata.tables.items()}
+SELECT_ALL_BY_TABLE = {name: sa.select(table) for name, table in metadata.tables.items()}
 
 
-async def traces(world: World, *words: str) -> set[tuple[str, str]]:
+async def list_data_traces(world: World, *words: str) -> set[tuple[str, str]]:
     """Return (table, word) for each of the words that occurs in the database.
 
     Only whole words match, so that a random key cannot match by chance.
@@ -37,17 +37,17 @@ async def traces(world: World, *words: str) -> set[tuple[str, str]]:
     def query(tx: UnitOfWork) -> set[tuple[str, str]]:
         texts = {
             name: "\n".join(" ".join(map(str, row)) for row in list(tx.exec(select)))
-            for name, select in EVERYTHING.items()
+            for name, select in SELECT_ALL_BY_TABLE.items()
         }
         return {(name, word) for name, text in texts.items() for word in words if patterns[word].search(text)}
 
-    return await world.reads(query)
+    return await world.read_db(query)
 
 
-async def lived(world: World) -> tuple[Actor, Actor]:
+async def create_personal_data(world: World) -> tuple[Actor, Actor]:
     """Create a group in which Zoe does everything that stores personal data. Return Ana and Zoe."""
-    ana, ben, dan, dora, zoe = world.people("ana", "ben", "dan", "dora", "zoe")
-    assert (await ana.says('/group create "Tea"')).ok
+    ana, ben, dan, dora, zoe = world.get_actors("ana", "ben", "dan", "dora", "zoe")
+    assert (await ana.send('/group create "Tea"')).ok
     lines = (
         (ana, "/member join government"),
         (zoe, '/member join "civil society" region:Polynesia affiliation:Leafwise'),
@@ -77,9 +77,9 @@ async def lived(world: World) -> tuple[Actor, Actor]:
         (zoe, "/member alternate @dora"),
     )
     for actor, line in lines:
-        result = await actor.says(line)
+        result = await actor.send(line)
         assert result.ok, f"{line}: {result.text}"
-    assert (await zoe.says("/action add due:hiking")).why is ErrorCode.MALFORMED, (
+    assert (await zoe.send("/action add due:hiking")).error_code is ErrorCode.MALFORMED, (
         "the text is kept in a draft"
     )
     return ana, zoe

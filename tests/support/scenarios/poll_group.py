@@ -9,64 +9,64 @@ from datetime import datetime
 from bot.models.interactions import Reply, Response
 from storage import audit
 from storage.session import UnitOfWork
-from tests.support.harness import Actor, World, text_of
+from tests.support.harness import Actor, World, format_response
 from tests.support.platform_limits import check_blocks
-from tests.support.snapshot import played_once
+from tests.support.snapshot import cached_setup
 
 GOVERNMENT, PRIVATE, CIVIL, TECHNICAL = "government", "private sector", "civil society", "technical community"
 
 
-@played_once
-async def seated(world: World, /, **seats: str) -> list[Actor]:
+@cached_setup
+async def create_group_with(world: World, /, **stakeholders: str) -> list[Actor]:
     """Create the group "Tea" in `#main` and return its actors. The first one coordinates it.
 
     Each keyword is a name, and its value is that member's stakeholder group. An empty value skips joining.
     """
-    actors = world.people(*seats)
-    assert (await actors[0].says('/group create "Tea"')).ok
-    for actor, stakeholder in zip(actors, seats.values(), strict=True):
+    actors = world.get_actors(*stakeholders)
+    assert (await actors[0].send('/group create "Tea"')).ok
+    for actor, stakeholder in zip(actors, stakeholders.values(), strict=True):
         if stakeholder:
-            result = await actor.says(f'/member join "{stakeholder}"')
+            result = await actor.send(f'/member join "{stakeholder}"')
             assert result.ok, result.text
     return actors
 
 
-async def four(world: World) -> list[Actor]:
+async def create_group_of_four(world: World) -> list[Actor]:
     """Create a group of Ana (coordinator) and Ben for government, Cleo (private sector) and Dan (civil society)."""
-    return await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
+    return await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
 
 
-async def in_a_row(world: World, lines: Iterable[tuple[Actor, str]]) -> None:
+async def send_batch(world: World, lines: Iterable[tuple[Actor, str]]) -> None:
     """Send lines that must all succeed, and update the cards only once, after the last line."""
     for actor, line in lines:
-        response = await world.sends(actor.request(line))
-        assert isinstance(response, Reply), (line, text_of(response))
-        assert response.accepted, (line, text_of(response))
-        if world.stage.looks:
-            check_blocks(response.blocks, response.reader, world.app.engine.specs)
-    await world.passes(seconds=0)
+        response = await world.dispatch(actor.make_request(line))
+        assert isinstance(response, Reply), (line, format_response(response))
+        assert response.accepted, (line, format_response(response))
+        if world.simulation.checks_limits:
+            check_blocks(response.blocks, response.locale, world.app.engine.signatures)
+    await world.advance(seconds=0)
 
 
-async def at_once(world: World, moment: datetime, actor: Actor, line: str) -> Response:
+async def send_before_jobs(world: World, now: datetime, actor: Actor, line: str) -> Response:
     """Move the clock without running the jobs that become due, and send a line."""
-    world.stage.clock.move_to(moment)
-    return await world.sends(actor.request(line))
+    world.simulation.clock.advance_to(now)
+    return await world.dispatch(actor.make_request(line))
 
 
-async def entries(world: World, subject: str = "") -> list[str]:
+async def list_audit_kinds(world: World, subject: str = "") -> list[str]:
     """List the kinds of the first group's audit entries, optionally only those about one short id."""
 
     def query(tx: UnitOfWork) -> list[str]:
-        return [entry.kind for entry in audit.entries(tx, 1) if subject in ("", entry.subject)]
+        return [entry.kind for entry in audit.iter_entries(tx, 1) if subject in ("", entry.subject)]
 
-    return await world.reads(query)
+    return await world.read_db(query)
 
 
-async def facts(world: World, kind: str) -> list[dict[str, object]]:
+async def list_audit_facts(world: World, kind: str) -> list[dict[str, object]]:
     """List the facts of the first group's audit entries of one kind, including members-only facts."""
 
     def query(tx: UnitOfWork) -> list[dict[str, object]]:
-        matching = [entry for entry in audit.entries(tx, 1) if entry.kind == kind]
+        matching = [entry for entry in audit.iter_entries(tx, 1) if entry.kind == kind]
         private_facts = [
             audit.find_personal_value(tx, 1, entry.seq, audit.FOR_MEMBERS) or "{}" for entry in matching
         ]
@@ -75,4 +75,4 @@ async def facts(world: World, kind: str) -> list[dict[str, object]]:
             for entry, for_members in zip(matching, private_facts, strict=True)
         ]
 
-    return await world.reads(query)
+    return await world.read_db(query)

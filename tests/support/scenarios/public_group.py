@@ -6,18 +6,18 @@ The user-written texts are as hostile and as long as possible, and some are in A
 from __future__ import annotations
 
 from tests.support.harness import World
-from tests.support.snapshot import played_once
+from tests.support.snapshot import cached_setup
 
 HOSTILE = """<script>alert(1)</script> "><img src=x onerror=alert(1)> javascript:alert(1) &amp; {0} %s"""
-LONG = (
+LONG_QUESTION = (
     "Which of these twelve sessions should open the forum, so that people who join by phone, by radio relay or over a"
     " shared connection can follow all of it and put questions live?"
 )
-NAME = "x" * 60
+UNBREAKABLE_WORD = "x" * 60
 """A word too long to fit on a narrow page without being broken."""
 _TOPICS = "Access|Cables|Names|Radio|الوصول|اللغات|Youth|Trust|Costs|Law|Maps"
 
-_STORY = f"""
+_SCRIPT = f"""
 ana: /group create "Programme Committee" rules:consent zone:Accra
 ana: /group set stakeholders:"government|private sector|civil society|technical community|academia|media|youth"
 ana: /member join government
@@ -41,7 +41,7 @@ dee: /poll vote P-2 stand-aside
 ben: /decision minority D-1 "بعد ذلك يجب أن يدفع شخص آخر، مثل Harmattan Fund."
 ana: /action add "اطلبوا عروضا من ثلاثة مترجمين" who:ben due:tomorrow
 +72
-ana: /poll open "{LONG}" options:"{NAME}|{_TOPICS}" closes:"in 7 days"
+ana: /poll open "{LONG_QUESTION}" options:"{UNBREAKABLE_WORD}|{_TOPICS}" closes:"in 7 days"
 ben: /poll vote P-3 1
 ana: /poll open "<script>alert(1)</script> and a | bar" closes:"in 7 days"
 """
@@ -70,13 +70,13 @@ PAGES = (
 """URLs are permanent: each of these must keep working in all later versions."""
 
 
-@played_once
-async def tell(world: World) -> None:
+@cached_setup
+async def populate_public_group(world: World) -> None:
     """Create the group and run its script."""
-    for line in filter(None, _STORY.splitlines()):
+    for line in filter(None, _SCRIPT.splitlines()):
         if line.startswith("+"):
-            await world.passes(hours=int(line))
+            await world.advance(hours=int(line))
             continue
         name, _, text = line.partition(": ")
-        result = await world.person(name).says(text)
+        result = await world.get_actor(name).send(text)
         assert result.ok, f"{line}\n{result.text}"

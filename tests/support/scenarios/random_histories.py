@@ -14,11 +14,11 @@ from itertools import count
 from random import Random  # noqa: TID251 - seeded, so each history can be replayed
 from zoneinfo import ZoneInfo
 
-from tests.support.flaky_gateway import Faulty, away
-from tests.support.scenarios.chat_and_email import MixedWorld
+from tests.support.flaky_gateway import FlakyGateway, make_outage_error
+from tests.support.scenarios.chat_and_email import ChatAndEmailWorld
 
 MINUTE, HOUR, DAY, WEEK = timedelta(minutes=1), timedelta(hours=1), timedelta(days=1), timedelta(weeks=1)
-LENGTH, TAIL = 3 * WEEK, timedelta(days=16)
+DURATION, TAIL = 3 * WEEK, timedelta(days=16)
 """Activity lasts three weeks. The tail lets the remaining deadlines pass."""
 STEPS = 70
 STARTS = (
@@ -44,39 +44,39 @@ MEMBERS = {
     "#main": ("ana", "ben", "cleo", "dan", "eve", "fay"),
     "#coffee": ("ben", "ana", "cleo", "gus", "eve"),
 }
-BY_EMAIL = ("eve", "fay")
+EMAIL_MEMBERS = ("eve", "fay")
 PEOPLE = tuple(sorted({name for names in MEMBERS.values() for name in names}))
 
 Span = tuple[datetime, datetime]
 
 
 @dataclass(frozen=True, slots=True)
-class Settings:
+class NotificationSettings:
     """A person's notification settings from a given time onwards."""
 
     since: datetime
-    zone: str
+    timezone: str
     messages: str = "daily"
     hour: int = 9
-    quiet: frozenset[int] = frozenset((5, 6))
+    quiet_days: frozenset[int] = frozenset((5, 6))
     is_default: bool = True
 
 
 @dataclass(slots=True)
-class Reminder:
+class PromisedReminder:
     """A requested reminder, and the times that its confirmations named."""
 
     title: str
     short_id: str
     author: str
     channel: str
-    to: str
+    recipient: str
     times: list[datetime]
     repeats: bool
 
 
 @dataclass(slots=True)
-class Task:
+class PendingTask:
     """A poll, action item or meeting that asks something of people before a deadline."""
 
     kind: str
@@ -93,25 +93,25 @@ class Task:
 
 
 @dataclass(slots=True)
-class History:
+class RandomHistory:
     """One random history. `play` runs it, and the attributes record what the bot confirmed."""
 
-    world: MixedWorld
+    world: ChatAndEmailWorld
     random: Random
-    zones: dict[str, str] = field(default_factory=dict)
-    settings: dict[str, list[Settings]] = field(default_factory=dict)
+    timezones: dict[str, str] = field(default_factory=dict)
+    settings: dict[str, list[NotificationSettings]] = field(default_factory=dict)
     absences: dict[tuple[str, str], list[Span]] = field(default_factory=dict)
     downtimes: list[Span] = field(default_factory=list)
     outages: dict[bool, list[Span]] = field(default_factory=lambda: {False: [], True: []})
     """Outages of the mail server (key True) and of the chat platform (key False)."""
-    reminders: list[Reminder] = field(default_factory=list)
-    tasks: list[Task] = field(default_factory=list)
+    reminders: list[PromisedReminder] = field(default_factory=list)
+    tasks: list[PendingTask] = field(default_factory=list)
     digest_times: dict[str, list[datetime]] = field(default_factory=dict)
     script: list[str] = field(default_factory=list)
     """A log of the steps, for failure reports."""
     start: datetime = STARTS[0]
     _titles: count[int] = field(default_factory=lambda: count(100))
-    _failing: tuple[Faulty, datetime] | None = None
+    _failing: tuple[FlakyGateway, datetime] | None = None
 
     @property
     def now(self) -> datetime:
@@ -121,12 +121,12 @@ class History:
     @property
     def end(self) -> datetime:
         """The time at which the history ends, including its tail."""
-        return self.start + LENGTH + TAIL
+        return self.start + DURATION + TAIL
 
     async def play(self) -> None:
         """Create the groups and run the random steps."""
         self.start = self.now
-        await self._found_groups()
+        await self._create_groups()
         steps: dict[Callable[[], Awaitable[None]], float] = {
             self._set_reminder: 8,
             self._snooze: 2,
@@ -136,52 +136,52 @@ class History:
             self._respond: 22,
             self._move_deadline: 2,
             self._change_settings: 6,
-            self._go_away: 2,
+            self._add_absence: 2,
             self._schedule_digest: 1,
             self._restart: 1,
-            self._switch_off: 0.7,
-            self._break_platform: 1,
+            self._simulate_downtime: 0.7,
+            self._start_outage: 1,
         }
         # Half of the times are on the hour, because that is when messages are due.
-        minutes = (self.random.randrange(LENGTH // MINUTE) for _ in range(STEPS))
+        minutes = (self.random.randrange(DURATION // MINUTE) for _ in range(STEPS))
         for minute in sorted(offset - offset % self.random.choice((1, 60)) for offset in minutes):
-            await self._wait_until(self.start + minute * MINUTE)
+            await self._advance_to(self.start + minute * MINUTE)
             (step,) = self.random.choices(list(steps), list(steps.values()))
             await step()
-        await self._wait_until(self.end)
+        await self._advance_to(self.end)
 
-    async def _wait_until(self, moment: datetime) -> None:
-        if self._failing is not None and self._failing[1] <= moment:
+    async def _advance_to(self, target: datetime) -> None:
+        if self._failing is not None and self._failing[1] <= target:
             gateway, until = self._failing
-            await self.world.world.passes_until(max(until, self.now))
-            gateway.down = self._failing = None
-        await self.world.world.passes_until(max(moment, self.now))
+            await self.world.world.advance_to(max(until, self.now))
+            gateway.outage = self._failing = None
+        await self.world.world.advance_to(max(target, self.now))
 
-    async def _says(self, name: str, line: str, channel: str, *, may_fail: bool = False) -> str:
-        result = await (self.world.tries if may_fail else self.world.says)(name, line, channel)
+    async def _send(self, name: str, line: str, channel: str, *, may_fail: bool = False) -> str:
+        result = await (self.world.try_send if may_fail else self.world.send)(name, line, channel)
         self.script.append(f"{self.now:%a %d %b %H:%M} {name} {channel}: {line} -> {result.text[:90]!r}")
         return result.text if result.ok else ""
 
-    async def _found_groups(self) -> None:
+    async def _create_groups(self) -> None:
         for channel, coordinator in COORDINATORS.items():
-            timezone = self.zones[channel] = self.random.choice(ZONES)
+            timezone = self.timezones[channel] = self.random.choice(ZONES)
             await self.world.create_group(coordinator, GROUP_NAMES[channel], channel, timezone)
             self.digest_times[channel] = self._list_times(timezone, {0}, time(9))
             for name in MEMBERS[channel][1:]:
-                if name in BY_EMAIL:
+                if name in EMAIL_MEMBERS:
                     await self.world.invite(coordinator, name, channel)
                 else:
-                    await self._says(coordinator, f'/member add @{name} stakeholder:"government"', channel)
-                    await self._says(name, '/member declare "Nothing to declare"', channel)
+                    await self._send(coordinator, f'/member add @{name} stakeholder:"government"', channel)
+                    await self._send(name, '/member declare "Nothing to declare"', channel)
         for name in PEOPLE:
             channels = self._list_channels(name)
-            self.settings[name] = [Settings(self.now, self.zones[channels[0]])]
+            self.settings[name] = [NotificationSettings(self.now, self.timezones[channels[0]])]
             if len(channels) > 1 or self.random.random() < 0.5:
-                await self._set_zone(name)
+                await self._set_timezone(name)
             if self.random.random() < 0.4:
                 await self._change_settings(name)
         every = f"every {self.random.choice(WEEKDAYS)} {self.random.choice((0, 9, 15))}:00"
-        await self._says("ana", f'/rota create "facilitator" "{every}"', "#main")
+        await self._send("ana", f'/rota create "facilitator" "{every}"', "#main")
 
     # Random choices and lookups
 
@@ -198,11 +198,11 @@ class History:
         ahead = self.now + 2.5 * HOUR + self.random.randrange(days * 48) * 30 * MINUTE
         return ahead.replace(minute=ahead.minute // 30 * 30)
 
-    def _list_times(self, zone: str, weekdays: set[int], at: time) -> list[datetime]:
-        today = self.now.astimezone(ZoneInfo(zone)).date()
-        days = (today + number * DAY for number in range((LENGTH + TAIL).days + 2))
+    def _list_times(self, timezone: str, weekdays: set[int], time_of_day: time) -> list[datetime]:
+        today = self.now.astimezone(ZoneInfo(timezone)).date()
+        days = (today + number * DAY for number in range((DURATION + TAIL).days + 2))
         times = (
-            datetime.combine(day, at, ZoneInfo(zone)).astimezone(UTC)
+            datetime.combine(day, time_of_day, ZoneInfo(timezone)).astimezone(UTC)
             for day in days
             if day.weekday() in weekdays
         )
@@ -212,14 +212,14 @@ class History:
         """Return the first time that a confirmation names, interpreted in its reader's time zone."""
         match = re.search(r"(\d{1,2} [A-Z][a-z]{2})(?: \d{4})?, (\d\d:\d\d)", confirmation)
         assert match, confirmation
-        timezone = ZoneInfo(self.settings[name][-1].zone)
+        timezone = ZoneInfo(self.settings[name][-1].timezone)
         candidates = (
             datetime.strptime(f"{match[1]} {year} {match[2]}", "%d %b %Y %H:%M").replace(tzinfo=timezone)
             for year in (self.now.year, self.now.year + 1)
         )
         return next(candidate for candidate in candidates if candidate > self.now).astimezone(UTC)
 
-    def _count(self, kind: str, channel: str) -> int:
+    def _count_tasks(self, kind: str, channel: str) -> int:
         return sum(task.kind == kind and task.channel == channel for task in self.tasks)
 
     # Steps
@@ -228,7 +228,7 @@ class History:
         name, channel = self._choose_member()
         title, weekday = f"Note{next(self._titles)}", self.random.randrange(7)
         for_group = name == COORDINATORS[channel] and self.random.random() < 0.3
-        timezone = self.zones[channel] if for_group else self.settings[name][-1].zone
+        timezone = self.timezones[channel] if for_group else self.settings[name][-1].timezone
         day = self.now.astimezone(ZoneInfo(timezone)) + self.random.randint(1, 9) * DAY
         time_of_day = time(self.random.choice((0, 6, 9, 14, 22)), self.random.choice((0, 30)))
         when = self.random.choice(
@@ -239,7 +239,7 @@ class History:
             )
         )
         option = " to:group" if for_group else ""
-        text = await self._says(name, f'/reminder add "{title}" "{when}"{option}', channel, may_fail=True)
+        text = await self._send(name, f'/reminder add "{title}" "{when}"{option}', channel, may_fail=True)
         if text:
             repeats = when.startswith("every")
             times = (
@@ -249,7 +249,9 @@ class History:
             )
             short_id = f"N-{1 + sum(reminder.channel == channel for reminder in self.reminders)}"
             self.reminders.append(
-                Reminder(title, short_id, name, channel, channel if for_group else name, times, repeats)
+                PromisedReminder(
+                    title, short_id, name, channel, channel if for_group else name, times, repeats
+                )
             )
 
     async def _snooze(self) -> None:
@@ -262,33 +264,37 @@ class History:
         if arrived:
             reminder, until = self.random.choice(arrived), self._choose_time(5)
             line = f'/reminder snooze {reminder.short_id} "{until:%Y-%m-%dT%H:%MZ}"'
-            await self._says(reminder.author, line, reminder.channel)
+            await self._send(reminder.author, line, reminder.channel)
             reminder.times.append(until)
 
     async def _open_poll(self) -> None:
         channel = self.random.choice(list(MEMBERS))
         title, closes = f"Poll{next(self._titles)}", self._choose_time(12)
-        await self._says(
+        await self._send(
             COORDINATORS[channel], f'/poll open "{title}?" closes:"{closes:%Y-%m-%dT%H:%MZ}"', channel
         )
-        short_id = f"P-{self._count('poll', channel) + 1}"
-        self.tasks.append(Task("poll", title, short_id, channel, MEMBERS[channel], self.now, closes))
+        short_id = f"P-{self._count_tasks('poll', channel) + 1}"
+        self.tasks.append(PendingTask("poll", title, short_id, channel, MEMBERS[channel], self.now, closes))
 
     async def _assign_action(self) -> None:
         name, channel = self._choose_member()
         title, due, assigner = f"Action{next(self._titles)}", self._choose_time(14), COORDINATORS[channel]
-        await self._says(assigner, f'/action add "{title}" who:@{name} due:"{due:%Y-%m-%dT%H:%MZ}"', channel)
-        short_id = f"A-{self._count('action', channel) + 1}"
+        await self._send(assigner, f'/action add "{title}" who:@{name} due:"{due:%Y-%m-%dT%H:%MZ}"', channel)
+        short_id = f"A-{self._count_tasks('action', channel) + 1}"
         self.tasks.append(
-            Task("action", title, short_id, channel, (name,), self.now, due, is_announced=name != assigner)
+            PendingTask(
+                "action", title, short_id, channel, (name,), self.now, due, is_announced=name != assigner
+            )
         )
 
     async def _schedule_meeting(self) -> None:
         channel = self.random.choice(list(MEMBERS))
         title, starts = f"Meeting{next(self._titles)}", self._choose_time(14)
-        await self._says(COORDINATORS[channel], f'/meet "{title}" "{starts:%Y-%m-%dT%H:%MZ}"', channel)
-        short_id = f"M-{self._count('meeting', channel) + 1}"
-        self.tasks.append(Task("meeting", title, short_id, channel, MEMBERS[channel], self.now, starts))
+        await self._send(COORDINATORS[channel], f'/meet "{title}" "{starts:%Y-%m-%dT%H:%MZ}"', channel)
+        short_id = f"M-{self._count_tasks('meeting', channel) + 1}"
+        self.tasks.append(
+            PendingTask("meeting", title, short_id, channel, MEMBERS[channel], self.now, starts)
+        )
 
     async def _respond(self) -> None:
         """Have a random member vote, complete an action item or send apologies."""
@@ -305,7 +311,7 @@ class History:
                 "action": "/action done {}",
                 "meeting": "/meeting come {} cannot",
             }
-            if await self._says(name, line[task.kind].format(task.short_id), task.channel, may_fail=True):
+            if await self._send(name, line[task.kind].format(task.short_id), task.channel, may_fail=True):
                 task.done_at[name] = self.now
 
     async def _move_deadline(self) -> None:
@@ -322,15 +328,15 @@ class History:
             else:
                 name, deadline = task.people[0], self._choose_time(10)
                 line = f'/action due {task.short_id} when:"{deadline:%Y-%m-%dT%H:%MZ}"'
-            if not task.done_at.get(name) and await self._says(name, line, task.channel, may_fail=True):
+            if not task.done_at.get(name) and await self._send(name, line, task.channel, may_fail=True):
                 task.deadline, task.moved_at = deadline, self.now
 
-    async def _set_zone(self, name: str) -> None:
+    async def _set_timezone(self, name: str) -> None:
         timezone = self.random.choice(ZONES)
-        if await self._says(
+        if await self._send(
             name, f'/settings zone:"{timezone}"', self._list_channels(name)[0], may_fail=True
         ):
-            self.settings[name].append(replace(self.settings[name][-1], since=self.now, zone=timezone))
+            self.settings[name].append(replace(self.settings[name][-1], since=self.now, timezone=timezone))
 
     async def _change_settings(self, name: str = "") -> None:
         name = name or self.random.choice(PEOPLE)
@@ -346,49 +352,51 @@ class History:
                 line = f"at:{new.hour}:00"
             case "quiet":
                 new = replace(
-                    new, quiet=frozenset(self.random.sample(range(7), self.random.choice((1, 2, 3, 6))))
+                    new, quiet_days=frozenset(self.random.sample(range(7), self.random.choice((1, 2, 3, 6))))
                 )
-                line = f'quiet:"{", ".join(WEEKDAYS[day] for day in sorted(new.quiet))}"'
+                line = f'quiet:"{", ".join(WEEKDAYS[day] for day in sorted(new.quiet_days))}"'
             case _:
-                await self._set_zone(name)
+                await self._set_timezone(name)
                 return
-        if await self._says(name, f"/settings {line}", self._list_channels(name)[0], may_fail=True):
+        if await self._send(name, f"/settings {line}", self._list_channels(name)[0], may_fail=True):
             self.settings[name].append(new)
 
-    async def _go_away(self) -> None:
+    async def _add_absence(self) -> None:
         name, channel = self._choose_member()
         spans = self.absences.setdefault((name, channel), [])
         since, until = self.now + self.random.choice((0, 0, 2)) * DAY, self._choose_time(8) + 2 * DAY
         line = f'/away since:"{since:%Y-%m-%dT%H:%MZ}" until:"{until:%Y-%m-%dT%H:%MZ}"'
-        if all(end < self.now for _, end in spans) and await self._says(name, line, channel, may_fail=True):
+        if all(end < self.now for _, end in spans) and await self._send(name, line, channel, may_fail=True):
             spans.append((since, until))
 
     async def _schedule_digest(self) -> None:
         channel, weekday = self.random.choice(list(MEMBERS)), self.random.randrange(7)
         time_of_day, is_daily = time(self.random.choice((6, 9, 17))), self.random.random() < 0.3
         line = f'/digest schedule "every {"day" if is_daily else WEEKDAYS[weekday]} {time_of_day:%H:%M}"'
-        if self.now.astimezone(ZoneInfo(self.zones[channel])).time() != time_of_day and await self._says(
+        if self.now.astimezone(ZoneInfo(self.timezones[channel])).time() != time_of_day and await self._send(
             COORDINATORS[channel], line, channel, may_fail=True
         ):
             past = [candidate for candidate in self.digest_times[channel] if candidate <= self.now]
             weekdays = set(range(7)) if is_daily else {weekday}
-            self.digest_times[channel] = past + self._list_times(self.zones[channel], weekdays, time_of_day)
+            self.digest_times[channel] = past + self._list_times(
+                self.timezones[channel], weekdays, time_of_day
+            )
 
     async def _restart(self) -> None:
-        await self.world.switch_off(timedelta(0))
+        await self.world.simulate_downtime(timedelta(0))
 
-    async def _switch_off(self) -> None:
+    async def _simulate_downtime(self) -> None:
         if self._failing is None:
             since = self.now
-            await self.world.switch_off(self.random.choice((1, 5, 20, 60)) * HOUR)
+            await self.world.simulate_downtime(self.random.choice((1, 5, 20, 60)) * HOUR)
             self.downtimes.append((since, self.now))
             self.script.append(f"{since:%a %d %b %H:%M} switched off until {self.now:%a %d %b %H:%M}")
 
-    async def _break_platform(self) -> None:
+    async def _start_outage(self) -> None:
         if self._failing is None:
             is_email, until = self.random.random() < 0.4, self.now + self.random.choice((1, 8, 24)) * HOUR
-            gateway = self.world.mail if is_email else self.world.chat
-            gateway.down, self._failing = away(), (gateway, until)
+            gateway = self.world.email if is_email else self.world.chat
+            gateway.outage, self._failing = make_outage_error(), (gateway, until)
             # The next attempt comes at most five minutes after the end.
             self.outages[is_email].append((self.now, until + 6 * MINUTE))
             self.script.append(

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from tests.support.harness import Actor
-from tests.support.scenarios.invitations import letters
-from tests.support.site import Site, text_of
+from tests.support.scenarios.invitations import collect_emails
+from tests.support.site import Site, get_email_text
 
 LIST, BOARD = "list@example.net", "board@example.net"
 
@@ -16,7 +16,7 @@ async def add_recipients(site: Site, coordinator: Actor, webhook_url: str) -> No
         f'/report schedule quarter receiver:"{BOARD}"',
         f"/group home add {LIST}",
     ):
-        assert (await coordinator.says(line)).ok
-    code = text_of((await letters(site))[LIST]).partition("code=")[2].split()[0]
-    assert (await coordinator.says(f'/group allow "{code}"')).ok
-    await letters(site)
+        assert (await coordinator.send(line)).ok
+    code = get_email_text((await collect_emails(site))[LIST]).partition("code=")[2].split()[0]
+    assert (await coordinator.send(f'/group allow "{code}"')).ok
+    await collect_emails(site)

@@ -12,63 +12,66 @@ from bot.rendering.plain_text import render_plain_text
 from storage.rotation import rotations, turns
 from storage.session import UnitOfWork
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, seated
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, create_group_with
+from tests.support.snapshot import cached_setup
 
-CREATE = '/rota create "facilitator" "every tuesday 14:00" starts:"8 december 2026"'
+CREATE_ROTATION_LINE = '/rota create "facilitator" "every tuesday 14:00" starts:"8 december 2026"'
 """If this is sent on 1 December at 09:00 in a UTC group, the holder of T-1 is asked to accept five hours later."""
-FIRST = datetime(2026, 12, 8, 14, 0, tzinfo=UTC)
+FIRST_TURN_START = datetime(2026, 12, 8, 14, 0, tzinfo=UTC)
 DAY, WEEK = timedelta(days=1), timedelta(weeks=1)
 
 
-@played_once
-async def four(world: World) -> dict[str, Actor]:
+@cached_setup
+async def create_rotation_group(world: World) -> dict[str, Actor]:
     """Create a group with one member for each stakeholder group, and return the actors by name.
 
     The coordinator Zed represents no stakeholder group and so gets no turn. Only facilitators may open
     polls, which lets a test see who has that permission.
     """
     names = {"zed": "", "ana": GOVERNMENT, "ben": PRIVATE, "cleo": CIVIL, "dan": TECHNICAL}
-    actors = dict(zip(names, await seated(world, **names), strict=True))
-    assert (await actors["zed"].says("/group charter propose balanced")).ok
+    actors = dict(zip(names, await create_group_with(world, **names), strict=True))
+    assert (await actors["zed"].send("/group charter propose balanced")).ok
     return actors
 
 
-async def holders(world: World, rota: int = 1) -> list[str]:
+async def list_turn_holders(world: World, number: int = 1) -> list[str]:
     """List the holders of a rotation's turns in order, joined by "+". An unassigned turn gives ""."""
 
     def query(tx: UnitOfWork) -> list[str]:
-        rotation = rotations.by_number(tx, 1, rota)
+        rotation = rotations.find_by_number(tx, 1, number)
         assert rotation is not None
-        return ["+".join(holder.name for holder in turn.holders) for turn in turns.of_rota(tx, rotation.id)]
+        return [
+            "+".join(holder.name for holder in turn.holders)
+            for turn in turns.list_for_rotation(tx, rotation.id)
+        ]
 
-    return await world.reads(query)
+    return await world.read_db(query)
 
 
-@played_once
-async def begun(world: World) -> tuple[dict[str, Actor], list[Actor]]:
+@cached_setup
+async def start_rotation(world: World) -> tuple[dict[str, Actor], list[Actor]]:
     """Create the group and its rotation, and advance until the first holder has been asked to accept.
 
     Returns:
         The actors by name, and the holders of the first four turns in order.
     """
-    actors = await four(world)
-    result = await actors["zed"].says(CREATE)
+    actors = await create_rotation_group(world)
+    result = await actors["zed"].send(CREATE_ROTATION_LINE)
     assert result.ok, result.text
-    await world.passes(hours=6)
-    return actors, [actors[name] for name in (await holders(world))[:4]]
+    await world.advance(hours=6)
+    return actors, [actors[name] for name in (await list_turn_holders(world))[:4]]
 
 
-async def waits(actor: Actor) -> str:
+async def read_inbox_text(actor: Actor) -> str:
     """Return the text of an actor's inbox, up to its first divider."""
-    await actor.whispers("/me")
-    response = actor.world.answer
+    await actor.send_dm("/me")
+    response = actor.world.last_response
     assert isinstance(response, Reply)
     return render_plain_text(
-        takewhile(lambda block: not isinstance(block, Divider), response.blocks), response.reader
+        takewhile(lambda block: not isinstance(block, Divider), response.blocks), response.locale
     )
 
 
-def people(turns: str) -> list[str]:
+def list_names_in(text: str) -> list[str]:
     """List the occurrences of Ana and Ben in order, ignoring dates, which change when a turn begins."""
-    return re.findall("Ana|Ben", turns)
+    return re.findall("Ana|Ben", text)

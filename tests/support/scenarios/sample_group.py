@@ -8,26 +8,26 @@ from tests.support import sample_feature
 from tests.support.harness import Actor, World
 
 
-async def open_house(world: World) -> tuple[Actor, Actor]:
+async def create_sample_group(world: World) -> tuple[Actor, Actor]:
     """Create a group with the sample feature, and return its founder Ana and the member Ben."""
-    ana, ben = world.people("ana", "ben")
-    assert (await ana.says("/tea house Ceylon")).ok
-    assert (await ben.says("/tea sit member")).ok
+    ana, ben = world.get_actors("ana", "ben")
+    assert (await ana.send("/tea house Ceylon")).ok
+    assert (await ben.send("/tea sit member")).ok
     return ana, ben
 
 
-async def house(world: World, channel: str = "main") -> int:
+async def get_sample_group_id(world: World, channel: str = "main") -> int:
     """Return the id of the group in a channel."""
 
     def query(tx: UnitOfWork) -> int:
-        group = tx.context(None, sample_feature.channel(channel), None).group
+        group = tx.load_context(None, sample_feature.make_channel(channel), None).group
         assert group is not None
         return group.id
 
-    return await world.reads(query)
+    return await world.read_db(query)
 
 
-async def kinds(world: World, channel: str = "main") -> list[str]:
+async def list_sample_audit_kinds(world: World, channel: str = "main") -> list[str]:
     """List the kinds of the audit entries of the group in a channel."""
-    group = await house(world, channel)
-    return [entry.kind for entry in await world.reads(lambda tx: list(audit.entries(tx, group)))]
+    group = await get_sample_group_id(world, channel)
+    return [entry.kind for entry in await world.read_db(lambda tx: list(audit.iter_entries(tx, group)))]

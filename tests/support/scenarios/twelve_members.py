@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from tests.support.harness import Actor, World
-from tests.support.snapshot import played_once
+from tests.support.snapshot import cached_setup
 
-TWELVE = {
+TWELVE_MEMBERS = {
     "ana": "government", "ben": "government", "hla": "government",
     "kofi": "private sector", "fay": "private sector", "lea": "private sector",
     "chloé": "civil society", "maya": "civil society", "omar": "civil society", "ines": "civil society",
@@ -13,27 +13,27 @@ TWELVE = {
 }  # fmt: skip
 
 
-@played_once
-async def twelve(world: World, rules: str = "majority") -> list[Actor]:
+@cached_setup
+async def create_group_of_twelve(world: World, rules: str = "majority") -> list[Actor]:
     """Create a group of twelve members in four stakeholder groups, coordinated by Ana."""
-    actors = world.people(*TWELVE)
+    actors = world.get_actors(*TWELVE_MEMBERS)
     ana = actors[0]
     groups = "government | private sector | civil society | youth"
-    result = await ana.says(f'/group create "WSIS Follow-up" stakeholders:"{groups}"')
+    result = await ana.send(f'/group create "WSIS Follow-up" stakeholders:"{groups}"')
     assert result.ok, result.text
     if rules != "majority":
-        assert (await ana.says(f"/group charter propose {rules}")).ok
-    for actor, stakeholder in zip(actors, TWELVE.values(), strict=True):
-        assert (await actor.says(f'/member join "{stakeholder}"')).ok
+        assert (await ana.send(f"/group charter propose {rules}")).ok
+    for actor, stakeholder in zip(actors, TWELVE_MEMBERS.values(), strict=True):
+        assert (await actor.send(f'/member join "{stakeholder}"')).ok
     return actors
 
 
 DRAFT = "Send the draft report?"
-PLACES = "Nairobi, Geneva, Lima"
+VENUES = "Nairobi, Geneva, Lima"
 
 
-async def vote(people: list[Actor], *labels: str, on: str = "P-1") -> None:
+async def click_vote_buttons(actors: list[Actor], *labels: str, on: str = "P-1") -> None:
     """Have each actor click the corresponding label on the poll `on`. Remaining actors do nothing."""
-    for actor, label in zip(people, labels, strict=False):
-        result = await actor.presses(label, on=on)
+    for actor, label in zip(actors, labels, strict=False):
+        result = await actor.click(label, on=on)
         assert result.ok, result.text

@@ -4,89 +4,89 @@ from __future__ import annotations
 
 import re
 
-from tests.support.site import Page, Site, Visitor, link_in
-from tests.support.site_snapshot import played_once
+from tests.support.site import Site, WebClient, WebPage, get_email_link
+from tests.support.site_snapshot import cached_site_setup
 
-MAIL = "amina@example.org"
+AMINA_EMAIL = "amina@example.org"
 
 
-@played_once
-async def founded(site: Site, before: str = "") -> None:
+@cached_site_setup
+async def create_web_group(site: Site, private_line: str = "") -> None:
     """Create a group in chat and make it public. Ana sends `private_line` while it is still private."""
-    ana = site.world.person("ana")
-    assert (await ana.says('/group create "Harmattan"')).ok
-    assert (await ana.says("/member join government")).ok
-    assert not before or (await ana.says(before)).ok
-    assert (await ana.says("/group set public:yes")).ok
-    await site.world.passes(hours=49)
+    ana = site.world.get_actor("ana")
+    assert (await ana.send('/group create "Harmattan"')).ok
+    assert (await ana.send("/member join government")).ok
+    assert not private_line or (await ana.send(private_line)).ok
+    assert (await ana.send("/group set public:yes")).ok
+    await site.world.advance(hours=49)
 
 
-async def asks_to_join(site: Site, browser: Visitor, mail: str = MAIL) -> Page:
+async def submit_join_form(site: Site, client: WebClient, email_address: str = AMINA_EMAIL) -> WebPage:
     """Submit the group's join form as Amina."""
-    form = await browser.reads("/harmattan/ask/member.join")
-    fields = {"f-own_name": "Amina Diallo", "f-own_mail": mail, "f-stakeholder": "civil society"}
-    return await browser.presses("Join", form, **fields)
+    form = await client.get("/harmattan/ask/member.join")
+    fields = {"f-own_name": "Amina Diallo", "f-own_mail": email_address, "f-stakeholder": "civil society"}
+    return await client.click("Join", form, **fields)
 
 
-async def joins(site: Site, browser: Visitor, mail: str = MAIL) -> Page:
+async def join_by_email(site: Site, client: WebClient, email_address: str = AMINA_EMAIL) -> WebPage:
     """Join as Amina through the emailed link, and have Ana approve it if necessary.
 
     Returns:
         The page that Amina sees before the approval.
     """
-    await asks_to_join(site, browser, mail)
-    (email,) = site.letters.take()
-    form = await browser.reads(link_in(email))
-    page = await browser.presses("Join", form)
-    if "is asked to let you in" in page.said:
-        await lets_in(site, mail)
+    await submit_join_form(site, client, email_address)
+    (email,) = site.mail_server.take_emails()
+    form = await client.get(get_email_link(email))
+    page = await client.click("Join", form)
+    if "is asked to let you in" in page.visible_text:
+        await approve_applicant(site, email_address)
     return page
 
 
-async def lets_in(site: Site, mail: str = MAIL) -> None:
+async def approve_applicant(site: Site, email_address: str = AMINA_EMAIL) -> None:
     """Have Ana approve Amina, and assert that Ana sees her address and that Amina is notified."""
-    ana = site.world.person("ana")
-    prompt = (await ana.says("/member confirm")).text
+    ana = site.world.get_actor("ana")
+    prompt = (await ana.send("/member confirm")).text
     # A duplicate name gets a number appended.
     assert re.search(
-        rf"Amina Diallo( \d+)? wants to join\. Civil society\. E-mail: {re.escape(mail)}\.", prompt
+        rf"Amina Diallo( \d+)? wants to join\. Civil society\. E-mail: {re.escape(email_address)}\.", prompt
     )
-    assert (await ana.presses("Let in")).ok
-    await site.world.passes(minutes=1)
-    (email,) = site.letters.take()
-    assert (email["Subject"], email["To"]) == ("In Harmattan you represent: civil society.", mail)
+    assert (await ana.click("Let in")).ok
+    await site.world.advance(minutes=1)
+    (email,) = site.mail_server.take_emails()
+    assert (email["Subject"], email["To"]) == ("In Harmattan you represent: civil society.", email_address)
 
 
-@played_once
-async def with_amina(site: Site) -> Visitor:
+@cached_site_setup
+async def create_group_with_web_member(site: Site) -> WebClient:
     """Create the public group, have Amina join by email, and return her web client."""
-    await founded(site)
-    await joins(site, client := site.visitor())
+    await create_web_group(site)
+    await join_by_email(site, client := site.make_client())
     return client
 
 
-async def asked(site: Site, question: str = "Shall we meet on Monday?", rest: str = "") -> str:
+async def open_emailed_poll(site: Site, question: str = "Shall we meet on Monday?", options: str = "") -> str:
     """Open a poll and return the link in the email that announces it."""
-    reply = await site.world.person("ana").says(f'/poll open "{question}" closes:"in 5 days" {rest}')
+    reply = await site.world.get_actor("ana").send(f'/poll open "{question}" closes:"in 5 days" {options}')
     assert reply.ok, reply.text
-    await site.world.passes(days=1)
-    (email,) = site.letters.take()
-    return link_in(email)
+    await site.world.advance(days=1)
+    (email,) = site.mail_server.take_emails()
+    return get_email_link(email)
 
 
-async def result(site: Site) -> str:
+async def read_poll_result(site: Site) -> str:
     """Advance past the close of P-1 and return its details as Ana sees them."""
-    await site.world.passes(days=6)
-    return (await site.world.person("ana").says("/poll show P-1")).text
+    await site.world.advance(days=6)
+    return (await site.world.get_actor("ana").send("/poll show P-1")).text
 
 
-async def sends(
-    site: Site, address: str, label: str, mail: str, *, name: str = "Zoe Adler", **given: str
-) -> Page:
+async def submit_as_guest(
+    site: Site, url: str, label: str, email_address: str, *, name: str = "Zoe Adler", **values: str
+) -> WebPage:
     """Submit a form without being signed in, and return the page that the emailed link opens."""
-    client = site.visitor()
-    fields = {f"f-{field}": value for field, value in given.items()}
-    form = await client.reads(address)
-    await client.presses(label, form, **fields, **{"f-own_name": name, "f-own_mail": mail})
-    (email,) = site.letters.take()
-    return await client.reads(link_in(email))
+    client = site.make_client()
+    fields = {f"f-{field}": value for field, value in values.items()}
+    form = await client.get(url)
+    await client.click(label, form, **fields, **{"f-own_name": name, "f-own_mail": email_address})
+    (email,) = site.mail_server.take_emails()
+    return await client.get(get_email_link(email))

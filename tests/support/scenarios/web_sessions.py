@@ -5,39 +5,41 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from tests.support.scenarios.invitations import letters
-from tests.support.site import Page, Site, Visitor, link_in
+from tests.support.scenarios.invitations import collect_emails
+from tests.support.site import Site, WebClient, WebPage, get_email_link
 
 THIEF = "thief@example.net"
 
 
-async def execute(browser: Visitor, path: str, page: Page | None = None, /, **values: str) -> Page:
+async def submit_command(
+    client: WebClient, path: str, page: WebPage | None = None, /, **values: str
+) -> WebPage:
     """Submit any command, whether or not a page offers it."""
-    page = page or await browser.reads("/inbox")
+    page = page or await client.get("/inbox")
     once = re.search(r'name="once" value="([^"]+)"', page.text)
-    assert once, page.said
+    assert once, page.visible_text
     fields = {f"f-{name}": value for name, value in values.items()}
-    return await browser.sends("/do", {"once": once[1], "path": path, **fields})
+    return await client.post("/do", {"once": once[1], "path": path, **fields})
 
 
-async def sign_in(site: Site, link: str) -> Visitor:
+async def sign_in(site: Site, link: str) -> WebClient:
     """Start a session without changing anything."""
-    client = site.visitor()
-    assert (await execute(client, "me", await client.reads(link))).status == 200
+    client = site.make_client()
+    assert (await submit_command(client, "me", await client.get(link))).status == 200
     return client
 
 
-async def change_address(site: Site, browser: Visitor, address: str) -> Mapping[str, str]:
+async def change_address(site: Site, client: WebClient, address: str) -> Mapping[str, str]:
     """Change the email address and return the links that are emailed afterwards, by recipient."""
-    await letters(site)
-    await browser.presses("Use this address", await browser.reads("/inbox"), mail=address)
-    (confirmation,) = site.letters.take()
-    changed = await browser.presses("Use this address", await browser.reads(link_in(confirmation)))
-    assert f"Your email address is now {address}." in changed.said
-    return {recipient: link_in(email) for recipient, email in (await letters(site)).items()}
+    await collect_emails(site)
+    await client.click("Use this address", await client.get("/inbox"), mail=address)
+    (confirmation,) = site.mail_server.take_emails()
+    changed = await client.click("Use this address", await client.get(get_email_link(confirmation)))
+    assert f"Your email address is now {address}." in changed.visible_text
+    return {recipient: get_email_link(email) for recipient, email in (await collect_emails(site)).items()}
 
 
-async def revert(site: Site, link: str) -> Page:
+async def revert_address_change(site: Site, link: str) -> WebPage:
     """Open a reversal link in a new client and confirm it."""
-    client = site.visitor()
-    return await client.presses("Reverse the change", await client.reads(link))
+    client = site.make_client()
+    return await client.click("Reverse the change", await client.get(link))

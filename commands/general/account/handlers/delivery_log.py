@@ -10,34 +10,38 @@ from typing import Final, assert_never
 from bot.blocks import Block, Heading, Paragraph
 from bot.framework.context import CommandContext
 from bot.i18n import Bold, LazyText, ShortDateTime, Text
-from bot.models.delivery_log import DeliveryState, NotificationKind, Reason
-from bot.rendering.delivery_log import REASONS
+from bot.models.delivery_log import DeliveryReason, DeliveryState, NotificationKind
+from bot.rendering.delivery_log import REASON_LABELS
 from bot.rendering.phrases import join_lines, with_group_name
-from commands.general.account.notifications import list_needs
+from commands.general.account.notifications import collect_pending_items
 from storage.account import delivery_log, notifications
 from storage.account.delivery_log import Notification
 from storage.groups import groups
 from storage.session import UnitOfWork
 
 MAX_ENTRIES: Final = 10
-_ABOUT_NEEDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
+_PENDING_ITEM_KINDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
 
 
-def render_latest(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
+def render_recent_deliveries(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render the caller's latest delivery log entries with their state and reason, or nothing if there are none."""
-    tx, person_id = ctx.tx, ctx.person.id
+    tx, person_id = ctx.tx, ctx.person_id.id
     entries = delivery_log.list_latest(tx, person_id, MAX_ENTRIES) if person_id is not None else []
     if not entries or person_id is None or (settings := notifications.find_settings(tx, person_id)) is None:
         return ()
-    pending = list_needs(ctx.registry, tx, ctx.now, settings)
+    pending = collect_pending_items(ctx.registry, tx, ctx.now, settings)
     own_groups = groups.list_for_person(tx, person_id)
     group_names = {group.id: group.name for group in own_groups if len(own_groups) > 1}
     texts = []
     for entry in entries:
-        if entry.state is DeliveryState.HELD and entry.kind in _ABOUT_NEEDS and entry.thing not in pending:
+        if (
+            entry.state is DeliveryState.HELD
+            and entry.kind in _PENDING_ITEM_KINDS
+            and entry.entity_key not in pending
+        ):
             # Voting does not wake the planner, so it has not dropped this yet.
             has_expired = entry.deadline is not None and entry.deadline <= ctx.now
-            entry = entry.as_dropped(entry.reason if has_expired else Reason.NOT_NEEDED)
+            entry = entry.as_dropped(entry.reason if has_expired else DeliveryReason.NOT_NEEDED)
         text = Text("{title}: {state}", title=Bold(_format_title(entry)), state=_format_state(entry))
         texts.append(with_group_name(group_names.get(entry.group_id or 0, ""), text))
     return Heading(Text("Your latest notifications")), Paragraph(join_lines(*texts))
@@ -65,7 +69,7 @@ def _format_title(entry: Notification) -> LazyText:
 
 def _format_state(entry: Notification) -> LazyText:
     assert entry.updated_at is not None
-    reason, updated_at = REASONS[entry.reason], ShortDateTime(entry.updated_at)
+    reason, updated_at = REASON_LABELS[entry.reason], ShortDateTime(entry.updated_at)
     match entry.state:
         case DeliveryState.HELD:
             return Text("held until {at}, {reason}", at=ShortDateTime(entry.send_at), reason=reason)

@@ -11,13 +11,13 @@ from bot.framework import hooks
 from bot.framework.email_updates import EmailUpdate, link_title
 from bot.framework.inbox import InboxItem
 from bot.framework.registry import Registry
-from bot.framework.signature import GROUP
+from bot.framework.signature import GROUP_PARAM
 from bot.framework.summaries import SummaryContext
 from bot.i18n import LazyText, Text
-from bot.models.delivery_log import NEW_WINDOW
+from bot.models.delivery_log import NEW_ITEM_WINDOW
 from bot.models.interactions import MessageContent
 from bot.models.members import GroupStatus
-from bot.rendering.phrases import and_more, with_group_name
+from bot.rendering.phrases import format_overflow_count, with_group_name
 from bot.rendering.plain_text import list_buttons
 from storage.account.notifications import NotificationSettings
 from storage.groups import groups
@@ -25,107 +25,123 @@ from storage.members import memberships, people
 from storage.session import UnitOfWork
 
 
-def of_person(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, box: NotificationSettings, at: datetime
+def list_email_updates(
+    registry: Registry[UnitOfWork], tx: UnitOfWork, settings: NotificationSettings, now: datetime
 ) -> list[EmailUpdate]:
     """List recent updates from a person's groups since they joined, oldest first and with digests last.
 
     The list is empty for people who have a chat account.
     """
-    if not box.by_mail or not people.is_by_mail(tx, box.person_id):
+    if not settings.is_email_only or not people.is_email_only(tx, settings.person_id):
         return []
     updates: list[EmailUpdate] = []
-    for group in groups.list_for_person(tx, box.person_id):
-        membership = memberships.find_latest(tx, group.id, box.person_id)
-        if membership is None or not group.is_present or group.stage is GroupStatus.CLOSED:
+    for group in groups.list_for_person(tx, settings.person_id):
+        membership = memberships.find_latest(tx, group.id, settings.person_id)
+        if membership is None or not group.is_active or group.status is GroupStatus.CLOSED:
             continue
         context = SummaryContext(
             registry=registry,
             tx=tx,
-            now=at,
+            now=now,
             group=people.get_group(tx, group.id),
-            person=box.person_id,
-            since=max(at - NEW_WINDOW, membership.since),
-            until=at,
-            coordinates=membership.coordinates,
+            person_id=settings.person_id,
+            since=max(now - NEW_ITEM_WINDOW, membership.joined_at),
+            until=now,
+            is_coordinator=membership.is_coordinator,
         )
         updates += (
             update for source in registry.get_hooks(hooks.email_updates) for update in source(context)
         )
-    return sorted(updates, key=lambda update: (update.is_summary, update.at))
+    return sorted(updates, key=lambda update: (update.is_summary, update.occurred_at))
 
 
-def added_to(
+def add_email_updates(
     tx: UnitOfWork,
-    view: MessageContent,
-    box: NotificationSettings,
-    things: Sequence[InboxItem | Paragraph],
-    happened: Sequence[EmailUpdate],
+    content: MessageContent,
+    settings: NotificationSettings,
+    items: Sequence[InboxItem | Paragraph],
+    updates: Sequence[EmailUpdate],
 ) -> MessageContent:
     """Return the daily message as an email: the pending items first, followed by the updates.
 
     `items` are the pending items that `content` shows. An update that another one covers is omitted.
     """
-    covered = {key for update in happened for key in update.covers}
-    included = [update for update in happened if update.key not in covered]
-    own_group_ids = [group.id for group in groups.list_for_person(tx, box.person_id)]
-    group_ids = {update.group for update in included}
+    covered = {key for update in updates for key in update.covered_keys}
+    included = [update for update in updates if update.key not in covered]
+    own_group_ids = [group.id for group in groups.list_for_person(tx, settings.person_id)]
+    group_ids = {update.group_id for update in included}
     group_ids |= {
-        int(value) for button in list_buttons(view.blocks) for name, value in button.values if name == GROUP
+        int(value)
+        for button in list_buttons(content.blocks)
+        for name, value in button.values
+        if name == GROUP_PARAM
     }
-    if any(isinstance(item, InboxItem) and item.group is None for item in things):
+    if any(isinstance(item, InboxItem) and item.group_id is None for item in items):
         group_ids.update(own_group_ids)  # The item does not say which group it is from.
-    view = replace(view, groups=tuple(sorted(group_ids)))
+    content = replace(content, group_ids=tuple(sorted(group_ids)))
     if not included:
-        return view
+        return content
     update_blocks = [
-        *_blocks(
-            tx, included, names_group=len(own_group_ids) > 1, links=len(included) > 1 or bool(view.blocks)
+        *_render_updates(
+            tx,
+            included,
+            show_group_name=len(own_group_ids) > 1,
+            link_titles=len(included) > 1 or bool(content.blocks),
         )
     ]
-    if view.blocks:
+    if content.blocks:
         first_line = next(
-            (block.text for block in view.blocks if isinstance(block, Heading | Paragraph)), None
+            (block.text for block in content.blocks if isinstance(block, Heading | Paragraph)), None
         )
-        subject, results = view.push or first_line, [update for update in included if not update.is_summary]
+        subject, results = (
+            content.notification_text or first_line,
+            [update for update in included if not update.is_summary],
+        )
         if subject and results:
-            subject = Text("{first} {more}", first=subject, more=_subject(results))
+            subject = Text("{first} {more}", first=subject, more=_format_subject(results))
         return replace(
-            view,
-            blocks=(*view.blocks, Divider(), *update_blocks),
-            push=subject,
-            asks_several=view.asks_several or any(update.asks for update in included),
+            content,
+            blocks=(*content.blocks, Divider(), *update_blocks),
+            notification_text=subject,
+            has_multiple_questions=content.has_multiple_questions
+            or any(update.invites_reply for update in included),
         )
     first, page = included[0], ""
     if len(group_ids) == 1:
-        group = people.get_group(tx, first.group)
+        group = people.get_group(tx, first.group_id)
         if all(update.is_public for update in included):
-            page = f"/{group.address}/{first.short}" if len(included) == 1 else f"/{group.address}"
+            page = f"/{group.slug}/{first.short_id}" if len(included) == 1 else f"/{group.slug}"
         group_button = make_button(Text("Open {group}", group=group.name), "group show", group.id)
         update_blocks.append(
             ButtonRow(
                 (replace(first.button if len(included) == 1 else group_button, style=ButtonStyle.PRIMARY),)
             )
         )
-    return replace(view, blocks=tuple(update_blocks), push=_subject(included), public_page=page)
+    return replace(
+        content, blocks=tuple(update_blocks), notification_text=_format_subject(included), public_page=page
+    )
 
 
-def _blocks(
-    tx: UnitOfWork, told: Sequence[EmailUpdate], *, names_group: bool, links: bool
+def _render_updates(
+    tx: UnitOfWork, updates: Sequence[EmailUpdate], *, show_group_name: bool, link_titles: bool
 ) -> Iterator[Block]:
     """Render each update under its title. Titles need no link if the email's only button leads to the same page."""
-    for update in told:
+    for update in updates:
         title = (
-            Text("{title}", title=link_title(update.title, update.group, update.short))
-            if links
+            Text("{title}", title=link_title(update.title, update.group_id, update.short_id))
+            if link_titles
             else update.title
         )
-        yield Heading(with_group_name(people.get_group(tx, update.group).name if names_group else "", title))
+        yield Heading(
+            with_group_name(people.get_group(tx, update.group_id).name if show_group_name else "", title)
+        )
         yield from update.blocks
 
 
-def _subject(told: Sequence[EmailUpdate]) -> LazyText:
-    first, *others = [update for update in told if not update.is_summary] or told
+def _format_subject(updates: Sequence[EmailUpdate]) -> LazyText:
+    first, *others = [update for update in updates if not update.is_summary] or updates
     return (
-        Text("{first} {more}", first=first.subject, more=and_more(len(others))) if others else first.subject
+        Text("{first} {more}", first=first.subject, more=format_overflow_count(len(others)))
+        if others
+        else first.subject
     )

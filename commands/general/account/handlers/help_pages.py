@@ -11,83 +11,93 @@ from bot.blocks import Heading
 from bot.errors import CommandError, not_found
 from bot.framework.commands import Menu
 from bot.framework.context import CommandContext
-from bot.framework.permissions import can_use, in_menu
+from bot.framework.permissions import can_use_command, list_menu_buttons
 from bot.framework.signature import get_signature
-from bot.i18n import Code, LazyText, Text, join_and, verbatim
+from bot.i18n import Code, LazyText, Text, join_and, verbatim_text
 from bot.i18n.input_words import to_english_keywords
 from bot.models.interactions import Reply
-from bot.parse.command_finder import map_names
-from commands.general.account.commands import Help
+from bot.parse.command_finder import map_command_names
+from commands.general.account.commands import ShowHelp
 from commands.general.account.views import help_text, inbox
-from commands.general.account.views.help_topics import GLOSSARY, term
+from commands.general.account.views.help_topics import HELP_TERMS, find_help_term
 from storage.groups import glossary, groups
-from storage.groups.glossary import Word
+from storage.groups.glossary import GlossaryEntry
 from storage.session import UnitOfWork
 
-_ALSO = {"rotation": "rota", "turn": "rota", "turns": "rota", "polls": "poll", "actions": "action"}
+_TOPIC_ALIASES = {"rotation": "rota", "turn": "rota", "turns": "rota", "polls": "poll", "actions": "action"}
 """Other names that people use for help topics."""
-_FOR_ALL = ("inbox", "vote", "object", "action", "remind", "away", "join")
-_FOR_SOME = ("poll", "call", "meet", "manage")
-_MORE = ("member show", "reminder list", "privacy", "record show", "digest now", "settings")
+_COMMON_COMMANDS = ("inbox", "vote", "object", "action", "remind", "away", "join")
+_RESTRICTED_COMMANDS = ("poll", "call", "meet", "manage")
+_MORE_MENU_ORDER = ("member show", "reminder list", "privacy", "record show", "digest now", "settings")
 """The order of the "More commands" menu, most used first."""
 
 
-def show_help(ctx: CommandContext[UnitOfWork], command: Help) -> Reply:
+def show_help(ctx: CommandContext[UnitOfWork], command: ShowHelp) -> Reply:
     """Show the help on a topic. A group's own definition appears below the built-in help and never replaces it.
 
     Raises:
         CommandError: Neither the help nor a glossary has the topic.
     """
-    entries = [*_own_words(ctx)] if command.topic else []
-    normalized = glossary.as_sought(command.topic)
-    definitions = [(group, entry) for group, entry in entries if entry.folded == normalized]
+    entries = [*_list_glossary_entries(ctx)] if command.topic else []
+    normalized = glossary.normalize_term(command.topic)
+    definitions = [(group, entry) for group, entry in entries if entry.normalized_term == normalized]
     try:
-        reply = _our_help(ctx, command, [entry.word for _, entry in entries])
+        reply = _render_builtin_help(ctx, command, [entry.term for _, entry in entries])
     except CommandError:
         if not definitions:
             raise
-        return Reply((Heading(verbatim(definitions[0][1].word)), *help_text.own_meanings(definitions)))
-    return replace(reply, blocks=(*reply.blocks, *help_text.own_meanings(definitions)))
+        return Reply(
+            (Heading(verbatim_text(definitions[0][1].term)), *help_text.render_group_definitions(definitions))
+        )
+    return replace(reply, blocks=(*reply.blocks, *help_text.render_group_definitions(definitions)))
 
 
-def _own_words(ctx: CommandContext[UnitOfWork]) -> Iterable[tuple[str, Word]]:
+def _list_glossary_entries(ctx: CommandContext[UnitOfWork]) -> Iterable[tuple[str, GlossaryEntry]]:
     """Yield (group name, entry) for the glossary of this group, or of all the caller's groups."""
     if ctx.group_or_none is not None:
-        if can_use(ctx, get_signature(ctx.registry.commands["glossary"].command)):
-            for entry in glossary.of_group(ctx.tx, ctx.group.id, ctx.begins):
+        if can_use_command(ctx, get_signature(ctx.registry.commands["glossary"].command)):
+            for entry in glossary.list_entries(ctx.tx, ctx.group.id, ctx.visible_since):
                 yield ctx.group.name, entry
         return
-    for group in groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ():
-        for entry in glossary.of_group(ctx.tx, group.id, ctx.begins) if group.is_present else ():
+    for group in groups.list_for_person(ctx.tx, ctx.person_id.id) if ctx.person_id.id is not None else ():
+        for entry in glossary.list_entries(ctx.tx, group.id, ctx.visible_since) if group.is_active else ():
             yield group.name, entry
 
 
-def _our_help(ctx: CommandContext[UnitOfWork], command: Help, own_words: list[str]) -> Reply:
+def _render_builtin_help(
+    ctx: CommandContext[UnitOfWork], command: ShowHelp, glossary_terms: list[str]
+) -> Reply:
     """Render the built-in help on a topic, or raise a `CommandError` that suggests similar topics."""
     query = " ".join(command.topic.casefold().lstrip("/").removeprefix("wg ").split())
     if not query:
-        more = sorted(in_menu(ctx, Menu.MORE), key=lambda button: _place(_MORE, button.path))
-        return help_text.overview(_short_names(ctx), more)
+        more = sorted(
+            list_menu_buttons(ctx, Menu.MORE), key=lambda button: _get_position(_MORE_MENU_ORDER, button.path)
+        )
+        return help_text.render_help_overview(_list_slash_commands(ctx), more)
     if query == "messages":
-        return inbox.how_to_allow(ctx.tx.capabilities.get(ctx.account).private_message_help)
-    if (help_term := term(query)) is not None:
-        return help_text.meaning(help_term)
+        return inbox.render_direct_message_help(ctx.tx.capabilities.get(ctx.account).private_message_help)
+    if (help_term := find_help_term(query)) is not None:
+        return help_text.render_term_help(help_term)
     user_commands = [
-        handler.command for handler in ctx.registry.commands.values() if handler.command.permission.of_people
+        handler.command
+        for handler in ctx.registry.commands.values()
+        if handler.command.permission.is_for_users
     ]
-    topic = _ALSO.get(query, query)
+    topic = _TOPIC_ALIASES.get(query, query)
     if topic_commands := [
         candidate for candidate in user_commands if candidate.path.partition(" ")[0] == topic
     ]:
-        return help_text.topic(topic, topic_commands)
+        return help_text.render_topic_help(topic, topic_commands)
     for candidate in user_commands:
-        if query in map_names(get_signature(candidate)):
-            return help_text.command(candidate)
+        if query in map_command_names(get_signature(candidate)):
+            return help_text.render_command_help(candidate)
     for keyword in (candidate for candidate in to_english_keywords(query) if candidate != query):
         with suppress(CommandError):
             return show_help(ctx, replace(command, topic=keyword))
     words = query.strip("?!. ").split(" ")
-    is_question = len(words) > 2 and glossary.as_sought(query) not in map(glossary.as_sought, own_words)
+    is_question = len(words) > 2 and glossary.normalize_term(query) not in map(
+        glossary.normalize_term, glossary_terms
+    )
     # For a question such as "how do I vote?", try each word.
     for word in reversed(words if is_question else []):
         with suppress(CommandError):
@@ -96,8 +106,8 @@ def _our_help(ctx: CommandContext[UnitOfWork], command: Help, own_words: list[st
     names = [
         *(path.partition(" ")[0] for path in paths),
         *paths,
-        *(candidate.named(ctx.locale.language) for candidate in GLOSSARY),
-        *(word.casefold() for word in own_words),
+        *(candidate.translate_word(ctx.locale.language) for candidate in HELP_TERMS),
+        *(word.casefold() for word in glossary_terms),
     ]
     if similar := get_close_matches(query, dict.fromkeys(names), 3):
         suggestions = join_and(*(Code(f"/help {candidate}") for candidate in similar))
@@ -117,18 +127,20 @@ def _our_help(ctx: CommandContext[UnitOfWork], command: Help, own_words: list[st
     )
 
 
-def _place(order: tuple[str, ...], name: str) -> int:
+def _get_position(order: tuple[str, ...], name: str) -> int:
     return order.index(name) if name in order else len(order)
 
 
-def _short_names(ctx: CommandContext[UnitOfWork]) -> list[tuple[str, LazyText]]:
+def _list_slash_commands(ctx: CommandContext[UnitOfWork]) -> list[tuple[str, LazyText]]:
     """List the slash commands for everybody, including non-members, then the others that the caller may use."""
     commands = {
         handler.command.get_slash_name(): handler.command for handler in ctx.registry.commands.values()
     }
     permitted: list[str] = []
     if ctx.membership_or_none is not None:
-        permitted = [name for name in _FOR_SOME if can_use(ctx, get_signature(commands[name]))]
+        permitted = [
+            name for name in _RESTRICTED_COMMANDS if can_use_command(ctx, get_signature(commands[name]))
+        ]
         if not ctx.is_coordinator:  # Other members can use /manage only to create a group.
             permitted = [name for name in permitted if name != "manage"]
-    return [(name, commands[name].description) for name in (*_FOR_ALL, *permitted)]
+    return [(name, commands[name].description) for name in (*_COMMON_COMMANDS, *permitted)]

@@ -4,45 +4,49 @@ from __future__ import annotations
 
 from bot.blocks import Button, ButtonStyle
 from bot.framework.context import CommandContext
-from bot.framework.permissions import can_use
+from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
-from commands.general.account.commands import Me
+from commands.general.account.commands import ShowInbox
 from commands.general.account.views import inbox
 from storage.groups import activity
 from storage.session import UnitOfWork
 
 
-def me(ctx: CommandContext[UnitOfWork], command: Me) -> Reply:
+def show_inbox(ctx: CommandContext[UnitOfWork], command: ShowInbox) -> Reply:
     """Show the caller's pending items and groups, with buttons for common actions."""
-    own_groups = [] if ctx.person.id is None else activity.of_person(ctx.tx, ctx.person.id, ctx.now)
+    own_groups = (
+        [] if ctx.person_id.id is None else activity.list_group_activity(ctx.tx, ctx.person_id.id, ctx.now)
+    )
     group = ctx.group_or_none
-    group_payload = group.mark if group else ()
+    group_payload = group.button_payload if group else ()
     if group is not None:  # List the group of this channel first.
         own_groups.sort(key=lambda own_group: own_group.id != group.id)
     join_button = None
-    if group is not None and ctx.membership_or_none is None and group.stage is not GroupStatus.CLOSED:
+    if group is not None and ctx.membership_or_none is None and group.status is not GroupStatus.CLOSED:
         join_button = (
             None
-            if ctx.person.waits or ctx.person.gone
+            if ctx.person_id.is_pending or ctx.person_id.is_deactivated
             else Button(Text("Join"), "member join", group_payload)
         )
-    elif not own_groups and (ctx.request.known.picks_from or not ctx.request.channel.is_private):
+    elif not own_groups and (
+        ctx.request.platform_info.channel_picker_workspace or not ctx.request.channel.is_private
+    ):
         join_button = Button(Text("Start a group"), "group create", style=ButtonStyle.PRIMARY)
     footer_buttons = []
-    if any(own_group.is_present for own_group in own_groups):
-        if group is None or can_use(ctx, get_signature(ctx.registry.commands["poll open"].command)):
+    if any(own_group.is_active for own_group in own_groups):
+        if group is None or can_use_command(ctx, get_signature(ctx.registry.commands["poll open"].command)):
             footer_buttons.append(Button(Text("New poll"), "poll open", group_payload))
         footer_buttons.append(Button(Text("Add action"), "action add", group_payload))
         footer_buttons.append(Button(Text("Remind me"), "reminder add", group_payload))
     footer_buttons.append(Button(Text("Settings"), "settings"))
     if not ctx.tx.capabilities.get(ctx.account).has_commands:
         footer_buttons.append(Button(Text("My data"), "privacy"))
-    if any(own_group.coordinates for own_group in own_groups):
+    if any(own_group.is_coordinator for own_group in own_groups):
         footer_buttons.append(Button(Text("Manage group"), "manage", group_payload))
     page_time = ctx.now if ctx.tx.capabilities.get(ctx.account).has_pages else None
-    return inbox.inbox(
-        ctx.registry.waiting(ctx), command.page, own_groups, join_button, footer_buttons, page_time
+    return inbox.render_inbox(
+        ctx.registry.list_inbox_items(ctx), command.page, own_groups, join_button, footer_buttons, page_time
     )

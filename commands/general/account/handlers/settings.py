@@ -9,16 +9,16 @@ from typing import Any
 from bot.blocks import Button, ButtonRow, FieldList, Heading, Paragraph, StatusLine
 from bot.errors import require_change
 from bot.framework.context import CommandContext
-from bot.framework.member_events import ProfileSeen
-from bot.i18n import Bold, LazyText, Text, TimezoneCity, join_and, verbatim
+from bot.framework.member_events import ProfileReported
+from bot.i18n import Bold, LazyText, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_name, negotiate_language
 from bot.models.arguments import join_list
 from bot.models.interactions import Form, FormField, Reply, RequestSource
-from bot.models.members import heard, is_renamed, resolve_locale
+from bot.models.members import get_reported_locale, is_renamed, resolve_locale
 from bot.models.notifications import NotificationFrequency, NotificationSchedule
-from bot.parse.preferences import filled
-from commands.general.account.commands import WEEKDAYS, Settings, Weekday
-from commands.general.account.handlers.delivery_log import render_latest
+from bot.parse.preferences import prefill_locale_field
+from commands.general.account.commands import WEEKDAY_LABELS, UpdatePersonalSettings, Weekday
+from commands.general.account.handlers.delivery_log import render_recent_deliveries
 from storage.account import delivery_log, linking, notifications
 from storage.account.notifications import NotificationSettings
 from storage.members import memberships, people
@@ -27,75 +27,77 @@ from storage.session import UnitOfWork
 _DAYS = tuple(Weekday)
 
 
-def settings(ctx: CommandContext[UnitOfWork], command: Settings) -> Reply:
+def update_personal_settings(ctx: CommandContext[UnitOfWork], command: UpdatePersonalSettings) -> Reply:
     """Change the caller's notification schedule, language or time zone, or show them if no value is given.
 
     Raises:
         NothingChanged: All given values are the current ones.
     """
-    if command == Settings():
-        return _page(ctx)
+    if command == UpdatePersonalSettings():
+        return _show_settings(ctx)
     language, timezone = command.language, command.zone
     is_from_form = ctx.request.source is RequestSource.FORM
     if is_from_form:  # The form is prefilled, so an unchanged value is not an explicit choice.
         language = None if language == negotiate_language(ctx.locale.language) else language
-        timezone = None if timezone == ctx.locale.zone else timezone
-    person_id = ctx.tx.person_of(ctx.account, ctx.person.name, ctx.now)
+        timezone = None if timezone == ctx.locale.timezone else timezone
+    person_id = ctx.tx.get_or_create_person(ctx.account, ctx.person_id.name, ctx.now)
     saved: list[LazyText] = []
-    current = _mailbox(ctx, person_id)
+    current = _get_settings(ctx, person_id)
     wanted = (
-        _with_rhythm(ctx, command, current)
+        _apply_schedule(ctx, command, current)
         if command.messages or command.at or command.quiet or is_from_form
         else current
     )
-    person = ctx.person
+    person = ctx.person_id
     require_change(
-        (current, person.language, person.zone),
+        (current, person.language, person.timezone),
         (
             wanted,
             person.language if language is None else language,
-            person.zone if timezone is None else timezone,
+            person.timezone if timezone is None else timezone,
         ),
     )
     if wanted is not current:
-        notifications.store_mailbox(ctx.tx, wanted)
-        saved.append(_frequency_words(_mailbox(ctx, person_id)))
+        notifications.save_settings(ctx.tx, wanted)
+        saved.append(_format_frequency(_get_settings(ctx, person_id)))
         if command.quiet:
-            saved.append(Text("quiet days: {days}", days=_days_words(wanted.rhythm)))
+            saved.append(Text("quiet days: {days}", days=_format_quiet_days(wanted.schedule)))
     if language is not None:
-        people.get_row(ctx.tx, person_id).language = language
-        saved.append(verbatim(get_native_name(negotiate_language(language or ctx.locale.language))))
+        people.get_person_row(ctx.tx, person_id).language = language
+        saved.append(verbatim_text(get_native_name(negotiate_language(language or ctx.locale.language))))
     if timezone is not None:
-        people.get_row(ctx.tx, person_id).zone = timezone
+        people.get_person_row(ctx.tx, person_id).timezone = timezone
         locale = resolve_locale(
-            replace(ctx.person, zone=timezone), ctx.group_or_none, known=ctx.request.known
+            replace(ctx.person_id, timezone=timezone),
+            ctx.group_or_none,
+            platform_info=ctx.request.platform_info,
         )
-        saved.append(Text("{city}", city=TimezoneCity(locale.zone)))
-    delivery_log.wake(ctx.tx, person_id, ctx.now)
+        saved.append(Text("{city}", city=TimezoneCity(locale.timezone)))
+    delivery_log.wake_planner(ctx.tx, person_id, ctx.now)
     summary, *others = saved
     for other in others:
         summary = Text("{what}, {other}", what=summary, other=other)
     reply = Reply((StatusLine(Text("Saved:"), Text("{what}.", what=summary)),))
-    return replace(reply, reader=replace(ctx.locale, language=language)) if language else reply
+    return replace(reply, locale=replace(ctx.locale, language=language)) if language else reply
 
 
-def profile_seen(ctx: CommandContext[UnitOfWork], event: ProfileSeen) -> None:
+def sync_platform_profile(ctx: CommandContext[UnitOfWork], event: ProfileReported) -> None:
     """Store the name, locale and time zone that the platform reports for a known person."""
-    tx, account, platform_info = ctx.tx, event.account, ctx.request.known
+    tx, account, platform_info = ctx.tx, event.account, ctx.request.platform_info
     person_id = people.find_person_id(tx, account)
     if person_id is None or (person := people.find_person(tx, person_id)) is None:
         return
     if is_renamed(account, person, platform_info):
-        memberships.rename(tx, account, person_id, person.name, platform_info.name)
-    locale, timezone = heard(account, person, platform_info)
-    if (locale, timezone) != (person.heard_locale, person.heard_zone):
-        people.hear(tx, person_id, locale, timezone)
-    if timezone != person.heard_zone:
-        delivery_log.wake(tx, person_id, ctx.now)
+        memberships.rename_person(tx, account, person_id, person.name, platform_info.name)
+    locale, timezone = get_reported_locale(account, person, platform_info)
+    if (locale, timezone) != (person.platform_locale, person.platform_timezone):
+        people.set_platform_locale(tx, person_id, locale, timezone)
+    if timezone != person.platform_timezone:
+        delivery_log.wake_planner(tx, person_id, ctx.now)
 
 
-def _with_rhythm(
-    ctx: CommandContext[UnitOfWork], command: Settings, box: NotificationSettings
+def _apply_schedule(
+    ctx: CommandContext[UnitOfWork], command: UpdatePersonalSettings, settings: NotificationSettings
 ) -> NotificationSettings:
     """Return the settings with the command's schedule.
 
@@ -103,27 +105,27 @@ def _with_rhythm(
     """
     days = frozenset(map(_DAYS.index, command.quiet))
     schedule = replace(
-        box.rhythm,
-        often=command.messages or box.rhythm.often,
-        hour=int(command.at) if command.at else box.rhythm.hour,
-        quiet=days if days or ctx.request.source is RequestSource.FORM else box.rhythm.quiet,
+        settings.schedule,
+        frequency=command.messages or settings.schedule.frequency,
+        hour=int(command.at) if command.at else settings.schedule.hour,
+        quiet_days=days if days or ctx.request.source is RequestSource.FORM else settings.schedule.quiet_days,
     )
-    return replace(box, rhythm=schedule, chosen=True, invited=True, refused_at=None)
+    return replace(settings, schedule=schedule, has_chosen=True, was_asked=True, refused_at=None)
 
 
-def _mailbox(ctx: CommandContext[UnitOfWork], person_id: int | None) -> NotificationSettings:
+def _get_settings(ctx: CommandContext[UnitOfWork], person_id: int | None) -> NotificationSettings:
     """Return the person's notification settings, or the defaults if none are stored."""
     account = ctx.account  # This raises CommandError for an anonymous visitor.
     settings = None if person_id is None else notifications.find_settings(ctx.tx, person_id)
     return settings or NotificationSettings(
         person_id=person_id or 0,
-        name=ctx.person.name,
-        reader=ctx.locale,
+        name=ctx.person_id.name,
+        locale=ctx.locale,
         account=account,
-        rhythm=NotificationSchedule(ctx.locale.zone),
-        chosen=False,
-        invited=False,
-        told_at=None,
+        schedule=NotificationSchedule(ctx.locale.timezone),
+        has_chosen=False,
+        was_asked=False,
+        notified_at=None,
         refused_at=None,
         requires_opt_in=ctx.tx.capabilities.get(account).requires_opt_in,
     )
@@ -132,25 +134,28 @@ def _mailbox(ctx: CommandContext[UnitOfWork], person_id: int | None) -> Notifica
 # Rendering
 
 
-def _page(ctx: CommandContext[UnitOfWork]) -> Reply:
-    person_id = ctx.person.id
+def _show_settings(ctx: CommandContext[UnitOfWork]) -> Reply:
+    person_id = ctx.person_id.id
     accounts = [ctx.account] if person_id is None else linking.list_accounts(ctx.tx, person_id)
-    settings = _mailbox(ctx, person_id)
-    schedule = settings.rhythm
+    settings = _get_settings(ctx, person_id)
+    schedule = settings.schedule
     rows = (
-        (Text("Messages from me"), _frequency_words(settings)),
-        (Text("Quiet days"), _days_words(schedule) if schedule.quiet else Text("none", context="days")),
+        (Text("Messages from me"), _format_frequency(settings)),
+        (
+            Text("Quiet days"),
+            _format_quiet_days(schedule) if schedule.quiet_days else Text("none", context="days"),
+        ),
     )
     locale_line = Text(
         "{language_label} {language}. {zone_label} {zone}",
         language_label=Bold(Text("Language:")),
         language=get_native_name(negotiate_language(ctx.locale.language)),
         zone_label=Bold(Text("Time zone:")),
-        zone=TimezoneCity(ctx.locale.zone),
+        zone=TimezoneCity(ctx.locale.timezone),
     )
     platforms = join_and(*dict.fromkeys(account.platform.capitalize() for account in accounts))
     buttons = [
-        Button(Text("Change settings"), Settings.path, (("window", "yes"),)),
+        Button(Text("Change settings"), UpdatePersonalSettings.path, (("window", "yes"),)),
         Button(Text("Use another account"), "member link"),
     ]
     if len(accounts) > 1:
@@ -162,44 +167,50 @@ def _page(ctx: CommandContext[UnitOfWork]) -> Reply:
             Paragraph(locale_line),
             FieldList(((Text("Accounts"), Text("{names}", names=platforms)),)),
             ButtonRow(tuple(buttons)),
-            *render_latest(ctx),
+            *render_recent_deliveries(ctx),
         )
     )
 
 
-def _frequency_words(box: NotificationSettings) -> Text:
-    schedule = box.rhythm
+def _format_frequency(settings: NotificationSettings) -> Text:
+    schedule = settings.schedule
     hour = f"{schedule.hour}:00"
-    match schedule.often:
+    match schedule.frequency:
         case NotificationFrequency.DAILY:
             return Text("once a day, {hour}", hour=hour)
         case NotificationFrequency.WEEKLY:
             return Text("once a week, {hour}", hour=hour)
         case NotificationFrequency.CHANNEL:
-            return Text("No e-mails") if box.by_mail else Text("only in the channel")
+            return Text("No e-mails") if settings.is_email_only else Text("only in the channel")
 
 
-def _days_words(rhythm: NotificationSchedule) -> Text:
-    names = [name for number, (_, name) in enumerate(WEEKDAYS) if number in rhythm.quiet]
+def _format_quiet_days(schedule: NotificationSchedule) -> Text:
+    names = [name for number, (_, name) in enumerate(WEEKDAY_LABELS) if number in schedule.quiet_days]
     return Text("{days}", days=join_and(*names))
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_settings_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Prefill the form with the caller's current settings."""
-    schedule = _mailbox(ctx, ctx.person.id).rhythm
-    quiet = join_list(day.value for number, day in enumerate(_DAYS) if number in schedule.quiet)
-    current = {"messages": schedule.often.value, "at": str(schedule.hour), "quiet": quiet}
+    schedule = _get_settings(ctx, ctx.person_id.id).schedule
+    quiet = join_list(day.value for number, day in enumerate(_DAYS) if number in schedule.quiet_days)
+    current = {"messages": schedule.frequency.value, "at": str(schedule.hour), "quiet": quiet}
     fields = (
         replace(field, value=field.value or current[field.name], required=field.name != "quiet")
         if field.name in current
-        else filled(field, ctx.locale.language, ctx.locale.zone)
+        else prefill_locale_field(field, ctx.locale.language, ctx.locale.timezone)
         for field in form.fields
     )
     form = replace(form, fields=tuple(fields))
-    return form.map_fields(_without_channel) if _mailbox(ctx, ctx.person.id).by_mail else form
+    return (
+        form.map_fields(_relabel_channel_choice)
+        if _get_settings(ctx, ctx.person_id.id).is_email_only
+        else form
+    )
 
 
-def _without_channel(field: FormField) -> FormField:
+def _relabel_channel_choice(field: FormField) -> FormField:
     """Label the choice "only in the channel" as "No e-mails", because members by email have no channel."""
     choices = (
         replace(choice, label=Text("No e-mails")) if choice.value == NotificationFrequency.CHANNEL else choice

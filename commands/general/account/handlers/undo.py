@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from bot.errors import not_found
 from bot.framework.context import CommandContext
-from bot.framework.drafts import last_undo
-from bot.framework.signature import GROUP, UNDO
-from bot.framework.undo import take_back
+from bot.framework.drafts import find_last_undo
+from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
+from bot.framework.undo import execute_undo
 from bot.i18n import Text
 from bot.models.interactions import Reply
-from commands.general.account.commands import Undo
+from commands.general.account.commands import UndoLastAction
 from storage.groups import groups
 from storage.members import people
 from storage.session import UnitOfWork
 
 
-def undo(ctx: CommandContext[UnitOfWork], command: Undo) -> Reply:
+def undo_last_action(ctx: CommandContext[UnitOfWork], command: UndoLastAction) -> Reply:
     """Undo the caller's last action in this group, or in any of their groups from a direct message.
 
     Raises:
@@ -23,17 +23,17 @@ def undo(ctx: CommandContext[UnitOfWork], command: Undo) -> Reply:
     """
     group = ctx.group_or_none
     if command.step and ctx.is_undo:
-        return take_back(ctx, command.step)
+        return execute_undo(ctx, command.step)
     if group is not None:
         # Creating a group is recorded under 0, because the group did not exist yet.
-        buttons = last_undo(ctx, (group.id, 0))
+        buttons = find_last_undo(ctx, (group.id, 0))
     else:
-        own_groups = groups.list_for_person(ctx.tx, ctx.person.id) if ctx.person.id is not None else ()
-        buttons = last_undo(ctx, (0, *(own_group.id for own_group in own_groups)))
+        own_groups = groups.list_for_person(ctx.tx, ctx.person_id.id) if ctx.person_id.id is not None else ()
+        buttons = find_last_undo(ctx, (0, *(own_group.id for own_group in own_groups)))
     if buttons is None:
         raise not_found(Text("There is nothing that I could undo here. Most steps can be undone for a day."))
-    if any((UNDO, "yes") in button.values for button in buttons):
-        if group is None and (group_id := dict(buttons[0].values).get(GROUP)):
-            ctx = ctx.within(people.context(ctx.tx, ctx.account, ctx.request.channel, int(group_id)))
+    if any((UNDO_FLAG, "yes") in button.values for button in buttons):
+        if group is None and (group_id := dict(buttons[0].values).get(GROUP_PARAM)):
+            ctx = ctx.for_group(people.load_context(ctx.tx, ctx.account, ctx.request.channel, int(group_id)))
         return ctx.invoke_button(buttons[0])
     raise not_found(Text("There is no Undo for what you did last."), *buttons)

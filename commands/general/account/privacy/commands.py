@@ -9,11 +9,11 @@ from bot.models.auth import AuthLevel
 from storage.members.memberships import Member
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
-WARNED_JOB: Final = "privacy warned"
+WARNING_DELIVERED_JOB: Final = "privacy warned"
 ERASE_JOB: Final = "privacy forget"
 
 
-class Privacy(Command):
+class ShowPrivacySummary(Command):
     path = "privacy"
     title = Text("My data")
     description = Text("See what is kept about you")
@@ -24,7 +24,7 @@ class Privacy(Command):
     entry_points = (MenuItem(Menu.MORE),)
 
 
-class Export(Command):
+class ExportPersonalData(Command):
     path = "privacy export"
     description = Text("Get a copy of your data")
     permission = Permission.ANYONE
@@ -35,7 +35,7 @@ class Export(Command):
     page: Annotated[int, IntParam(description=Text("which page"), min_value=1)] = 1
 
 
-class Erase(Command):
+class ErasePersonalData(Command):
     path = "privacy erase"
     min_auth = AuthLevel.VERIFIED
     description = Text("Erase your data for good")
@@ -53,10 +53,10 @@ class Erase(Command):
     )
 
 
-OFFLINE_MEMBER = "member without an account"
+OFFLINE_MEMBER_ENTITY = "member without an account"
 
 
-class Anonymize(Command):
+class AnonymizeMember(Command):
     path = "privacy anonymise"
     title = Text("Erase a member")
     description = Text("Erase a member who has neither email nor chat")
@@ -75,7 +75,7 @@ class Anonymize(Command):
     member: Annotated[
         Member,
         EntityParam(
-            OFFLINE_MEMBER,
+            OFFLINE_MEMBER_ENTITY,
             description=Text("the name of a current or former member"),
             label=Text("Who?"),
             bare=True,
@@ -83,7 +83,7 @@ class Anonymize(Command):
     ]
 
 
-class Keep(Command):
+class KeepPersonalData(Command):
     path = "privacy keep"
     title = Text("Keep my data")
     form = FormSpec(title)

@@ -15,26 +15,30 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def find_offline_member(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
+def get_offline_member(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Member:
     """Return a current or former member, by name or `#number`, who cannot sign in to erase their own data.
 
     Raises:
         CommandError: No member or several match, or the member has an account of their own.
     """
     tx, group_id = ctx.tx, ctx.group.id
-    if number := re.fullmatch("#([0-9]{1,9})", typed):
+    if number := re.fullmatch("#([0-9]{1,9})", text):
         numbers = {int(number[1])}
     else:
         numbers = {
             member.number
-            for member in memberships.list_by_name(tx, group_id, normalize_name(typed.removeprefix("@")))
+            for member in memberships.list_by_name(tx, group_id, normalize_name(text.removeprefix("@")))
         }
     member = memberships.find_latest_by_number(tx, group_id, numbers.pop()) if len(numbers) == 1 else None
-    if member is None or member.arrival == JoinMethod.GUEST or not people.name_of(tx, member.person_id):
+    if (
+        member is None
+        or member.join_method == JoinMethod.GUEST
+        or not people.get_person_name(tx, member.person_id)
+    ):
         raise not_found(
             Text(
                 "“{typed}” does not name exactly one member. Write their full name, or a number such as #7.",
-                typed=typed,
+                typed=text,
             )
         )
     if delegations.list_own_accounts(tx, member.person_id):

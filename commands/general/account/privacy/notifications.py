@@ -12,18 +12,18 @@ from bot.framework.context import CommandContext, MessageContext
 from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Plural, Text, join_and
 from bot.models.interactions import MessageContent
-from commands.general.account.privacy.commands import WARNED_JOB, Keep
+from commands.general.account.privacy.commands import WARNING_DELIVERED_JOB, KeepPersonalData
 from storage.account import notifications, retention
 from storage.members import people
 from storage.session import UnitOfWork
 
-WARNING: Final = "privacy warning"
+ERASURE_WARNING_MESSAGE: Final = "privacy warning"
 """The warning to a person. Its subject is their id."""
-UNREACHED: Final = "privacy unreached"
+UNWARNED_PEOPLE_MESSAGE: Final = "privacy unreached"
 """The notice to a coordinator. Its subject is "coordinator's person id, group id, start of the notice period"."""
-NOTICE: Final = 30
+NOTICE_DAYS: Final = 30
 """Days from the warning to the erasure. An undelivered warning is sent again after the same time."""
-_KEEP: Final = Button(Text("Keep my data"), Keep.path, style=ButtonStyle.PRIMARY)
+_KEEP_BUTTON: Final = Button(Text("Keep my data"), KeepPersonalData.path, style=ButtonStyle.PRIMARY)
 
 
 def has_no_account(tx: UnitOfWork, person_id: int) -> bool:
@@ -32,13 +32,13 @@ def has_no_account(tx: UnitOfWork, person_id: int) -> bool:
     return settings is None or settings.account is None
 
 
-def unreached(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_unwarned_people(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render one notice to a coordinator that lists the people who will be erased and cannot be warned.
 
     It covers one group and one day's sweep. Return None if nobody is left to list.
     """
     tx, (coordinator_id, group_id, started_at) = context.tx, context.subject.split()
-    names_by_id = dict(retention.of_group(tx, int(group_id), datetime.fromisoformat(started_at)))
+    names_by_id = dict(retention.list_warned_members(tx, int(group_id), datetime.fromisoformat(started_at)))
     names = sorted(name for person_id, name in names_by_id.items() if has_no_account(tx, person_id))
     if not names or (settings := notifications.find_settings(tx, int(coordinator_id))) is None:
         return None
@@ -49,13 +49,13 @@ def unreached(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     consequence = Plural(
         "In {n} day I erase their names. Numbers take their place in the record.",
         "In {n} days I erase their names. Numbers take their place in the record.",
-        n=NOTICE,
+        n=NOTICE_DAYS,
     )
     blocks = Paragraph(text), Paragraph(Text("{answers}.", answers=join_and(*names))), Paragraph(consequence)
-    return MessageContent(blocks, settings.reader, push=Text("Names will be erased"))
+    return MessageContent(blocks, settings.locale, notification_text=Text("Names will be erased"))
 
 
-def _text(days: int) -> LazyText:
+def _format_warning(days: int) -> LazyText:
     return Plural(
         "You have been in no group here for a long time. In {n} day I erase your name and accounts.",
         "You have been in no group here for a long time. In {n} days I erase your name and accounts.",
@@ -63,34 +63,40 @@ def _text(days: int) -> LazyText:
     )
 
 
-def warning(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_erasure_warning(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the warning that a person's data will be erased, or return None if it is obsolete or undeliverable."""
     person_id = int(context.subject)
     countdown, settings = (
-        retention.of_person(context.tx, person_id),
+        retention.find_countdown(context.tx, person_id),
         notifications.find_settings(context.tx, person_id),
     )
     if countdown is None or countdown.is_kept or settings is None:
         return None
     account, web = ChannelRef.parse(context.address).account, context.registry.web
-    if account.is_email and not (web and web.mails and web.address_of(context.tx, account)):
+    if account.is_email and not (web and web.can_send_email and web.read_email_address(context.tx, account)):
         return None  # No email would be sent, yet the warning would count as delivered.
     what_stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
     signature_note = Paragraph(Text("If you signed an open letter, your signature goes."))
     blocks = (
-        Paragraph(_text(NOTICE)),
+        Paragraph(_format_warning(NOTICE_DAYS)),
         what_stays,
         signature_note,
-        ButtonRow((_KEEP,)),
+        ButtonRow((_KEEP_BUTTON,)),
     )
     return MessageContent(
-        blocks, settings.reader, push=Text("Your data will be erased"), once_posted=WARNED_JOB
+        blocks,
+        settings.locale,
+        notification_text=Text("Your data will be erased"),
+        on_posted_command=WARNING_DELIVERED_JOB,
     )
 
 
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_erasure_warnings(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an inbox item if the caller's data is about to be erased."""
-    countdown, retention_period = retention.of_person(ctx.tx, ctx.person.id or 0), ctx.registry.forgets_after
+    countdown, retention_period = (
+        retention.find_countdown(ctx.tx, ctx.person_id.id or 0),
+        ctx.registry.retention_period,
+    )
     if (
         countdown is not None
         and not countdown.is_kept
@@ -98,5 +104,7 @@ def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
         and retention.is_idle(ctx.tx, countdown.person_id, ctx.now - retention_period)
     ):
         yield InboxItem(
-            _text(max(NOTICE - countdown.days, 1)), (_KEEP,), page=Button(Text("Details"), "privacy")
+            _format_warning(max(NOTICE_DAYS - countdown.days, 1)),
+            (_KEEP_BUTTON,),
+            page=Button(Text("Details"), "privacy"),
         )

@@ -6,30 +6,30 @@ from collections.abc import Sequence
 
 from bot.i18n import Text
 
-ROWS = 12
-LETTERS = 2400
+MAX_PAGE_ROWS = 12
+MAX_PAGE_LENGTH = 2400
 """Characters per page, unless a single row is longer."""
-PIECE = 1800
+MAX_CHUNK_LENGTH = 1800
 """Characters per paragraph. A longer row continues in the next chunk."""
 
-Row = tuple[Text, str]
+ExportRow = tuple[Text, str]
 """A title that says what a row is, and the row as JSON."""
 
 
-def paged(rows: Sequence[Row]) -> list[list[Row]]:
+def paginate_export_rows(rows: Sequence[ExportRow]) -> list[list[ExportRow]]:
     """Divide rows into pages in their order, splitting rows that are too long for one paragraph."""
-    pages: list[list[Row]] = [[]]
-    room = LETTERS
+    pages: list[list[ExportRow]] = [[]]
+    room = MAX_PAGE_LENGTH
     for title, row in rows:
-        for chunk in pieces(row):
-            if pages[-1] and (len(pages[-1]) == ROWS or len(chunk) > room):
+        for chunk in _split_row(row):
+            if pages[-1] and (len(pages[-1]) == MAX_PAGE_ROWS or len(chunk) > room):
                 pages.append([])
-                room = LETTERS
+                room = MAX_PAGE_LENGTH
             pages[-1].append((title, chunk))
             room -= len(chunk)
     return pages
 
 
-def pieces(row: str) -> list[str]:
+def _split_row(row: str) -> list[str]:
     """Split a row into chunks that each fit into one paragraph."""
-    return [row[start : start + PIECE] for start in range(0, len(row), PIECE)] or [row]
+    return [row[start : start + MAX_CHUNK_LENGTH] for start in range(0, len(row), MAX_CHUNK_LENGTH)] or [row]

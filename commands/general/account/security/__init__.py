@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.framework.buttons import SIGN_IN_LINK
+from bot.framework.buttons import SIGN_IN_LINK_KIND
 from bot.framework.feature import Feature, Handler, MessageType
 from bot.i18n import Text
 from commands.general.account.security import commands, handlers, notifications
@@ -13,13 +13,13 @@ feature = Feature[UnitOfWork](
     name="account",
     description=Text("your sessions and your email address"),
     commands=(
-        Handler(commands.SignOut, handlers.sign_out),
+        Handler(commands.SignOutEverywhere, handlers.sign_out_everywhere),
         Handler(commands.ChangeEmail, handlers.change_email),
-        Handler(commands.RevertEmail, handlers.revert_email),
+        Handler(commands.RevertEmailChange, handlers.revert_email_change),
     ),
     messages=(
-        MessageType(email_changes.NOTICE, notifications.render_email_changed),
-        MessageType(notifications.EMAIL_ADDED, notifications.render_email_added),
-        MessageType(SIGN_IN_LINK, notifications.render_sign_in_link),
+        MessageType(email_changes.NOTICE_KIND, notifications.render_email_changed),
+        MessageType(notifications.EMAIL_ADDED_MESSAGE, notifications.render_email_added),
+        MessageType(SIGN_IN_LINK_KIND, notifications.render_sign_in_link),
     ),
 )

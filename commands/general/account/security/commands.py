@@ -2,15 +2,15 @@
 
 from typing import Annotated
 
-from bot.framework.buttons import CHANGE_EMAIL, REVERT_EMAIL, SIGN_OUT
+from bot.framework.buttons import CHANGE_EMAIL_PATH, REVERT_EMAIL_PATH, SIGN_OUT_PATH
 from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Permission, Scope
 from bot.framework.params import TextParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
 
 
-class SignOut(Command):
-    path = SIGN_OUT
+class SignOutEverywhere(Command):
+    path = SIGN_OUT_PATH
     title = Text("Sign out everywhere")
     form = FormSpec(title)
     description = Text("End all your sessions, links and API tokens")
@@ -34,7 +34,7 @@ class ChangeEmail(Command):
     The address is not a parameter. It comes with the request, from the link that proves it.
     """
 
-    path = CHANGE_EMAIL
+    path = CHANGE_EMAIL_PATH
     title = Text("Use this address")
     form = FormSpec(title)
     description = Text("Confirm your new email address")
@@ -44,12 +44,12 @@ class ChangeEmail(Command):
     example = "/account email"
 
 
-class RevertEmail(Command):
+class RevertEmailChange(Command):
     """The command that reverses an email change. Only the web adapter sends it, after verifying the link."""
 
-    path = REVERT_EMAIL
+    path = REVERT_EMAIL_PATH
     description = Text("Reverse a change of email address")
-    permission = Permission.PLACE
+    permission = Permission.PLATFORM
     scope = Scope.NONE
 
     change: Annotated[str, TextParam(description=Text("which change"))]

@@ -8,14 +8,14 @@ from datetime import datetime
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Button, Heading, Paragraph
 from bot.errors import CommandError, NothingChanged, not_found
-from bot.framework.buttons import SIGN_IN_LINK
+from bot.framework.buttons import SIGN_IN_LINK_KIND
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, Text
 from bot.models.auth import NEW_LINK_DELAY, REVERT_PERIOD
 from bot.models.interactions import Reply
 from bot.models.notifications import NotificationFrequency
-from commands.general.account.security.commands import ChangeEmail, RevertEmail, SignOut
-from commands.general.account.security.notifications import EMAIL_ADDED
+from commands.general.account.security.commands import ChangeEmail, RevertEmailChange, SignOutEverywhere
+from commands.general.account.security.notifications import EMAIL_ADDED_MESSAGE
 from storage.account import delivery_log, email_changes, linking, merging, notifications, revocations
 from storage.engine import outbox
 from storage.integrations import tokens
@@ -23,10 +23,10 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 
-def sign_out(ctx: CommandContext[UnitOfWork], command: SignOut) -> Reply:
+def sign_out_everywhere(ctx: CommandContext[UnitOfWork], command: SignOutEverywhere) -> Reply:
     """End all credentials of the caller, on all their accounts."""
     heading = Heading(Text("You are signed out"))
-    return Reply((heading, Paragraph(_revoke_credentials(ctx, ctx.account))), is_farewell=True)
+    return Reply((heading, Paragraph(_revoke_credentials(ctx, ctx.account))), is_user_erased=True)
 
 
 def _revoke_credentials(ctx: CommandContext[UnitOfWork], account: AccountRef) -> LazyText:
@@ -34,14 +34,14 @@ def _revoke_credentials(ctx: CommandContext[UnitOfWork], account: AccountRef) ->
     tx, person_id = ctx.tx, people.find_person_id(ctx.tx, account)
     ended = Text("All your browser sessions, email links and calendar subscriptions have ended.")
     if person_id is None:
-        revocations.revoke(tx, account, ctx.now)
+        revocations.revoke_account(tx, account, ctx.now)
         return ended
     for linked_account in linking.list_accounts(tx, person_id):
-        revocations.revoke(tx, linked_account, ctx.now)
+        revocations.revoke_account(tx, linked_account, ctx.now)
     linking.delete_code(tx, person_id)
-    revoked = tokens.of_person(tx, person_id)
+    revoked = tokens.list_tokens(tx, person_id)
     for token in revoked:
-        tokens.remove(tx, token.key)
+        tokens.delete_token(tx, token.key)
     if not revoked:
         return Text("{said} {sentence}", said=ended, sentence=Text("You had no API tokens."))
     count = Plural("{n} API token was revoked.", "{n} API tokens were revoked.", n=len(revoked))
@@ -54,39 +54,43 @@ def change_email(ctx: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply
     Raises:
         CommandError: The request does not come from a confirmation link.
     """
-    tx, web, account, address = ctx.tx, ctx.web, ctx.account, ctx.request.known.mail
-    if web is None or not address or ctx.person.id is None:
+    tx, web, account, address = ctx.tx, ctx.web, ctx.account, ctx.request.platform_info.email
+    if web is None or not address or ctx.person_id.id is None:
         raise CommandError(
             Text("To change your email address, open your inbox in the browser and enter the new one.")
         )
-    merging.lock(tx, ctx.person.id)
-    previous = web.address_of(tx, account)
+    merging.lock_people(tx, ctx.person_id.id)
+    previous = web.read_email_address(tx, account)
     if previous.casefold() == address.casefold():
         raise NothingChanged(Text("{address} is already your email address.", address=address))
-    web.keep(tx, account, address)
-    _resume_emails(tx, ctx.person.id, ctx.now)
+    web.save_email_address(tx, account, address)
+    _resume_emails(tx, ctx.person_id.id, ctx.now)
     changed = Text("Your email address is now {address}.", address=address)
     if not previous:
-        for other in linking.list_accounts(tx, ctx.person.id):
+        for other in linking.list_accounts(tx, ctx.person_id.id):
             if other != account:
-                outbox.enqueue_message(tx, EMAIL_ADDED, str(account), str(ChannelRef.private(other)), ctx.now)
-        return Reply.of(changed)
+                outbox.enqueue_message(
+                    tx, EMAIL_ADDED_MESSAGE, str(account), str(ChannelRef.private(other)), ctx.now
+                )
+        return Reply.from_text(changed)
     key = ctx.generate_key()
-    email_changes.add(tx, key, account, ctx.now)
-    web.keep_previous_address(tx, account, key, previous, ctx.now + REVERT_PERIOD)
+    email_changes.add_email_change(tx, key, account, ctx.now)
+    web.save_previous_address(tx, account, key, previous, ctx.now + REVERT_PERIOD)
     # A card is never folded into a summary after an outage. Its own outbox address keeps a bounce from the previous
     # mailbox from counting against the new one.
-    outbox.enqueue_card(tx, email_changes.NOTICE, key, str(ChannelRef.for_email(f"previous.{key}")), ctx.now)
-    tx.posts.pop()  # Whether the previous mailbox still exists is not part of the reply.
+    outbox.enqueue_card(
+        tx, email_changes.NOTICE_KIND, key, str(ChannelRef.for_email(f"previous.{key}")), ctx.now
+    )
+    tx.queued_messages.pop()  # Whether the previous mailbox still exists is not part of the reply.
     notified = Text(
         "We are notifying your previous address, which can reverse this for 7 days."
         " The links in earlier emails work until you sign out everywhere."
     )
-    reply = Reply.of(notified, Button(SignOut.title, SignOut.path))
+    reply = Reply.from_text(notified, Button(SignOutEverywhere.title, SignOutEverywhere.path))
     return replace(reply, blocks=(Paragraph(changed), *reply.blocks))
 
 
-def revert_email(ctx: CommandContext[UnitOfWork], command: RevertEmail) -> Reply:
+def revert_email_change(ctx: CommandContext[UnitOfWork], command: RevertEmailChange) -> Reply:
     """Give an account back to its previous address, and end all its credentials.
 
     Raises:
@@ -103,16 +107,18 @@ def revert_email(ctx: CommandContext[UnitOfWork], command: RevertEmail) -> Reply
     account = AccountRef.parse(change.account)
     person_id = people.find_person_id(tx, account)
     assert person_id is not None, "an erasure deletes the changes"
-    merging.lock(tx, person_id)
+    merging.lock_people(tx, person_id)
     previous = web.find_previous_address(tx, account, change.key, change.expires_at)
     # Later changes go too. Their links went to addresses that the thief may control.
     if previous is None or email_changes.find_by_key(tx, change.key) is None:
         raise expired
     email_changes.delete_from(tx, change.account, change.id)
-    web.keep(tx, account, previous)
+    web.save_email_address(tx, account, previous)
     _resume_emails(tx, person_id, ctx.now)
     ended = _revoke_credentials(ctx, account)
-    outbox.enqueue_message(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), ctx.now + NEW_LINK_DELAY)
+    outbox.enqueue_message(
+        tx, SIGN_IN_LINK_KIND, "", str(ChannelRef.private(account)), ctx.now + NEW_LINK_DELAY
+    )
     return Reply(
         (
             Heading(Text("Your address is restored")),
@@ -125,8 +131,8 @@ def revert_email(ctx: CommandContext[UnitOfWork], command: RevertEmail) -> Reply
 def _resume_emails(tx: UnitOfWork, person_id: int, now: datetime) -> None:
     """Send emails again after a bounce, or after someone switched them off."""
     if settings := notifications.find_settings(tx, person_id):
-        schedule = settings.rhythm
-        if schedule.often is NotificationFrequency.CHANNEL:
-            schedule = replace(schedule, often=NotificationFrequency.DAILY)
-        notifications.store_mailbox(tx, replace(settings, rhythm=schedule, refused_at=None))
-        delivery_log.wake(tx, person_id, now)
+        schedule = settings.schedule
+        if schedule.frequency is NotificationFrequency.CHANNEL:
+            schedule = replace(schedule, frequency=NotificationFrequency.DAILY)
+        notifications.save_settings(tx, replace(settings, schedule=schedule, refused_at=None))
+        delivery_log.wake_planner(tx, person_id, now)

@@ -6,7 +6,7 @@ from typing import Final
 
 from bot.addresses import AccountRef
 from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph
-from bot.framework.buttons import INBOX
+from bot.framework.buttons import INBOX_PATH
 from bot.framework.context import MessageContext
 from bot.i18n import RelativeTime, Text
 from bot.models.interactions import DirectEmail, MessageContent, UserLocale
@@ -15,11 +15,11 @@ from storage.account import email_changes
 from storage.members import people
 from storage.session import UnitOfWork
 
-EMAIL_ADDED: Final = "email added"
+EMAIL_ADDED_MESSAGE: Final = "email added"
 """The notice to a person's other accounts. Its subject is the browser account that got its first address."""
 
 
-def _get_reader(tx: UnitOfWork, person_id: int | None) -> UserLocale:
+def _get_locale(tx: UnitOfWork, person_id: int | None) -> UserLocale:
     person = people.find_person(tx, person_id or 0)
     return resolve_locale(person) if person else UserLocale()
 
@@ -35,7 +35,7 @@ def render_email_changed(context: MessageContext[UnitOfWork]) -> MessageContent 
         return None
     changed = Text(
         "The email address of your Convenor account was changed to {address}. If you did this, ignore this email.",
-        address=web.address_of(tx, account),
+        address=web.read_email_address(tx, account),
     )
     advice = Text(
         "If you did not, reverse the change before {when}. That also signs everyone out of your account.",
@@ -43,8 +43,8 @@ def render_email_changed(context: MessageContext[UnitOfWork]) -> MessageContent 
     )
     return MessageContent(
         (Paragraph(changed), Paragraph(advice)),
-        _get_reader(tx, people.find_person_id(tx, account)),
-        push=Text("Your email address was changed"),
+        _get_locale(tx, people.find_person_id(tx, account)),
+        notification_text=Text("Your email address was changed"),
         direct_email=DirectEmail(
             previous, Text("Reverse the change"), web.make_revert_url(account, change.key)
         ),
@@ -55,22 +55,22 @@ def render_email_added(context: MessageContext[UnitOfWork]) -> MessageContent | 
     """Render the notice that a linked browser account can now be opened from a mailbox."""
     tx, web, account = context.tx, context.registry.web, AccountRef.parse(context.subject)
     person_id = people.find_person_id(tx, account)
-    if web is None or person_id is None or person_id != people.person_of_address(tx, context.address):
+    if web is None or person_id is None or person_id != people.find_person_id_by_address(tx, context.address):
         return None
     text = Text(
         "The email address {address} can now sign in as you. If you did not add it, remove that account.",
-        address=web.address_of(tx, account),
+        address=web.read_email_address(tx, account),
     )
     remove = Button(Text("Remove account"), "member unlink", (("account", str(account)),))
-    return MessageContent((Paragraph(text), ButtonRow((remove,))), _get_reader(tx, person_id))
+    return MessageContent((Paragraph(text), ButtonRow((remove,))), _get_locale(tx, person_id))
 
 
 def render_sign_in_link(context: MessageContext[UnitOfWork]) -> MessageContent:
     """Render an email whose only purpose is to sign its recipient in."""
     text = Text("With this link you get in, once. It is good for 30 days.")
     return MessageContent(
-        (Paragraph(text), ButtonRow((Button(Text("Open my inbox"), INBOX, style=ButtonStyle.PRIMARY),))),
-        _get_reader(context.tx, people.person_of_address(context.tx, context.address)),
-        push=Text("Open your inbox in Convenor"),
+        (Paragraph(text), ButtonRow((Button(Text("Open my inbox"), INBOX_PATH, style=ButtonStyle.PRIMARY),))),
+        _get_locale(context.tx, people.find_person_id_by_address(context.tx, context.address)),
+        notification_text=Text("Open your inbox in Convenor"),
         is_sign_in=True,
     )

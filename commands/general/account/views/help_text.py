@@ -8,21 +8,21 @@ from typing import TypeVar
 from bot.blocks import Block, Button, FieldList, Footnote, Heading, Paragraph
 from bot.framework.buttons import make_command_menu
 from bot.framework.commands import Command
-from bot.framework.signature import GROUP, get_signature
+from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import Code, LazyText, Text, join_and
 from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_label
-from commands.general.account.views.help_topics import Term
-from storage.groups.glossary import Word
+from commands.general.account.views.help_topics import HelpTerm
+from storage.groups.glossary import GlossaryEntry
 
 T = TypeVar("T")
-MOST_ROWS = 5
+MAX_FULL_ROWS = 5
 """The longest list that is shown in full."""
-FIRST_ROWS = 3
+SHORTENED_ROWS = 3
 """Rows of a longer list that are shown in full. The others are only named."""
 
 
-def overview(commands: Sequence[tuple[str, LazyText]], more: Sequence[Button]) -> Reply:
+def render_help_overview(commands: Sequence[tuple[str, LazyText]], more_buttons: Sequence[Button]) -> Reply:
     """Render the main slash commands, given as (name, description), and a menu of further commands."""
     lines: LazyText = Text("")
     for number, (name, description) in enumerate(commands):
@@ -33,73 +33,79 @@ def overview(commands: Sequence[tuple[str, LazyText]], more: Sequence[Button]) -
             Heading(Text("What you can do")),
             Paragraph(lines),
             Footnote(Text("Most things have a button where you see them.")),
-            make_command_menu(Text("More commands"), more),
+            make_command_menu(Text("More commands"), more_buttons),
         )
     )
 
 
-def topic(noun: str, commands: Sequence[type[Command]]) -> Reply:
+def render_topic_help(noun: str, commands: Sequence[type[Command]]) -> Reply:
     """Render the help for all commands that begin with one noun, such as `/poll`."""
     if len(commands) == 1:
-        return command(commands[0])
-    shown, rest = _split(commands)
+        return render_command_help(commands[0])
+    shown, rest = _split_rows(commands)
     blocks: list[Block] = [
-        Heading(_code(f"/{noun}")),
-        FieldList(tuple((_code(f"/{declaration.path}"), declaration.description) for declaration in shown)),
+        Heading(_format_code(f"/{noun}")),
+        FieldList(
+            tuple((_format_code(f"/{declaration.path}"), declaration.description) for declaration in shown)
+        ),
     ]
     if rest:
         verbs = join_and(*(Code(declaration.path.partition(" ")[2]) for declaration in rest))
         blocks.append(Paragraph(Text("Also: {commands}.", commands=verbs)))
     example = next((declaration.example for declaration in commands if declaration.example), "")
-    return Reply((*blocks, *_example(example)))
+    return Reply((*blocks, *_render_example(example)))
 
 
-def _example(line: str | Text) -> tuple[Paragraph, ...]:
+def _render_example(line: str | Text) -> tuple[Paragraph, ...]:
     return (Paragraph(Text("For example: {example}", example=Code(line))),) if line else ()
 
 
-def meaning(term: Term) -> Reply:
+def render_term_help(term: HelpTerm) -> Reply:
     """Render the definition of a built-in term, with an example command."""
-    return Reply((Heading(term.word), Paragraph(term.about), *_example(term.example)))
+    return Reply((Heading(term.word), Paragraph(term.definition), *_render_example(term.example)))
 
 
-def own_meanings(words: Sequence[tuple[str, Word]]) -> list[Block]:
+def render_group_definitions(definitions: Sequence[tuple[str, GlossaryEntry]]) -> list[Block]:
     """Render groups' own definitions of a term, given as (group name, glossary entry)."""
     blocks: list[Block] = []
-    for group_name, entry in words[:MOST_ROWS]:
+    for group_name, entry in definitions[:MAX_FULL_ROWS]:
         blocks += (
-            Paragraph(with_label(Text("In {group}:", group=group_name), text_or_erased(entry.meaning))),
-            Footnote(Text("Explained by {name}.", name=name_or_erased(entry.name))),
+            Paragraph(with_label(Text("In {group}:", group=group_name), text_or_erased(entry.definition))),
+            Footnote(Text("Explained by {name}.", name=name_or_erased(entry.author_name))),
         )
     return blocks
 
 
-def command(shown: type[Command]) -> Reply:
+def render_command_help(command: type[Command]) -> Reply:
     """Render a command's description, visible parameters and example."""
     blocks: list[Block] = [
-        Heading(_code(f"/{shown.get_slash_name() or shown.path}")),
-        Paragraph(shown.description),
+        Heading(_format_code(f"/{command.get_slash_name() or command.path}")),
+        Paragraph(command.description),
     ]
-    params = [param for param in get_signature(shown).params if param.name != GROUP and not param.kind.hidden]
+    params = [
+        param
+        for param in get_signature(command).params
+        if param.name != GROUP_PARAM and not param.type.hidden
+    ]
     # Required parameters come first.
-    first, rest = _split(sorted(params, key=lambda param: not param.required))
+    first, rest = _split_rows(sorted(params, key=lambda param: not param.required))
     if first:
         descriptions = (
-            Text("{name} {about}", name=Code(f"{param.name}:"), about=param.kind.description)
+            Text("{name} {about}", name=Code(f"{param.name}:"), about=param.type.description)
             for param in first
         )
         blocks.append(Paragraph(join_lines(*descriptions)))
     if rest:
         names = join_and(*(Code(f"{param.name}:") for param in rest))
         blocks.append(Paragraph(Text("Also: {parameters}.", parameters=names)))
-    return Reply((*blocks, *_example(shown.example)))
+    return Reply((*blocks, *_render_example(command.example)))
 
 
-def _split(rows: Sequence[T]) -> tuple[Sequence[T], Sequence[T]]:
+def _split_rows(rows: Sequence[T]) -> tuple[Sequence[T], Sequence[T]]:
     """Split rows into those that are shown in full and those that are only named."""
-    count = len(rows) if len(rows) <= MOST_ROWS else FIRST_ROWS
+    count = len(rows) if len(rows) <= MAX_FULL_ROWS else SHORTENED_ROWS
     return rows[:count], rows[count:]
 
 
-def _code(text: str) -> Text:
+def _format_code(text: str) -> Text:
     return Text("{code}", code=Code(text))

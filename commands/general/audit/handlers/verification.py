@@ -8,68 +8,70 @@ from datetime import datetime, timedelta
 from bot.framework.context import CommandContext
 from bot.frozen import frozen
 from bot.models import audit_chain
-from commands.general.audit.models import Damage
+from commands.general.audit.models import AuditLogDamage
 from storage import audit
 from storage.session import UnitOfWork
 
-SHORT = 2000
+MAX_UNCACHED_ENTRIES = 2000
 """A log of up to this size is verified in full every time, which takes less than a tenth of a second."""
-WHOLE_AGAIN = timedelta(hours=1)
+FULL_CHECK_INTERVAL = timedelta(hours=1)
 """How often a longer log is verified in full. In between, only new entries are verified."""
 
 
 @frozen
-class _Checked:
-    began: datetime
+class _CachedCheck:
+    full_check_at: datetime
     """When the whole log was last verified."""
-    found: audit_chain.ValidChain
+    chain: audit_chain.ValidChain
 
 
-_checked: dict[str, _Checked] = {}
+_cached_checks: dict[str, _CachedCheck] = {}
 """The last successful verification in this process, by group key."""
 
 
-def check(ctx: CommandContext[UnitOfWork]) -> audit_chain.ValidChain | Damage:
+def check_integrity(ctx: CommandContext[UnitOfWork]) -> audit_chain.ValidChain | AuditLogDamage:
     """Verify the hash chain, its stored head, and the columns and personal values that belong to each entry.
 
     Returns:
         The valid chain, or the first damaged entry.
     """
     tx, group = ctx.tx, ctx.group
-    cached = _shared(ctx)
-    known = cached.found if cached else None
+    cached = _find_cached_check(ctx)
+    known = cached.chain if cached else None
     after = known.count if known else 0
-    entries = audit.entries(tx, group.id, after)
-    chain = audit_chain.verify(
-        ((entry.body, entry.hash if _agrees(entry) else "") for entry in entries), known
+    entries = audit.iter_entries(tx, group.id, after)
+    chain = audit_chain.verify_chain(
+        ((entry.body, entry.hash if _has_matching_columns(entry) else "") for entry in entries), known
     )
     if isinstance(chain, audit_chain.BrokenChain):
-        return Damage(chain.seq)
+        return AuditLogDamage(chain.seq)
     count, head = audit.get_head(tx, group.id)
     # A truncated log is still a valid chain, but its head differs from the one that the group stores.
     if (chain.count, chain.head) != (count, head):
-        return Damage(min(chain.count, count) + 1)
-    for seq, field, salt, value, body in audit.openings(tx, group.id, after):
-        if json.loads(body).get("personal", {}).get(field) != audit_chain.salted_hash(salt, field, value):
-            return Damage(seq, text=True)
-    _checked[group.key] = _Checked(cached.began if cached else ctx.now, chain)
+        return AuditLogDamage(min(chain.count, count) + 1)
+    for seq, field, salt, value, body in audit.iter_personal_values(tx, group.id, after):
+        if json.loads(body).get("personal", {}).get(field) != audit_chain.hash_personal_value(
+            salt, field, value
+        ):
+            return AuditLogDamage(seq, is_personal_value=True)
+    _cached_checks[group.key] = _CachedCheck(cached.full_check_at if cached else ctx.now, chain)
     return chain
 
 
-def _shared(ctx: CommandContext[UnitOfWork]) -> _Checked | None:
+def _find_cached_check(ctx: CommandContext[UnitOfWork]) -> _CachedCheck | None:
     """Return the cached verification of the group's log, if it can be reused."""
-    cached = _checked.get(ctx.group.key)
+    cached = _cached_checks.get(ctx.group.key)
     if (
         cached is None
-        or cached.found.count <= SHORT
-        or not cached.began <= ctx.now < cached.began + WHOLE_AGAIN
+        or cached.chain.count <= MAX_UNCACHED_ENTRIES
+        or not cached.full_check_at <= ctx.now < cached.full_check_at + FULL_CHECK_INTERVAL
     ):
         return None
-    is_unchanged = audit.hash_of(ctx.tx, ctx.group.id, cached.found.count) == cached.found.head
+    is_unchanged = audit.find_hash(ctx.tx, ctx.group.id, cached.chain.count) == cached.chain.head
     return cached if is_unchanged else None
 
 
-def _agrees(entry: audit.AuditEntry) -> bool:
+def _has_matching_columns(entry: audit.AuditEntry) -> bool:
     """Return whether the columns that are used for searching and display agree with the entry's hashed body."""
     try:
         body = json.loads(entry.body)
@@ -77,8 +79,8 @@ def _agrees(entry: audit.AuditEntry) -> bool:
         return False
     columns = {
         "seq": entry.seq,
-        "at": audit_chain.format_timestamp(entry.at),
-        "by": audit_chain.format_actor(entry.by),
+        "at": audit_chain.format_timestamp(entry.created_at),
+        "by": audit_chain.format_actor(entry.actor),
         "kind": entry.kind,
         "subject": entry.subject,
     }

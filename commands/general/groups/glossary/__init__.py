@@ -1,40 +1,50 @@
 """A group's glossary of its own terms, which `/help WORD` also searches."""
 
 from __future__ import annotations
-from bot.framework import hooks
-from bot.framework.feature import Feature
-from bot.framework.feature import Handler
-from bot.framework.feature import Lookup
-from bot.i18n import Text
-from commands.general.groups.glossary import commands
-from commands.general.groups.glossary import handlers
-from storage.session import UnitOfWork
-from commands.general.groups.glossary import lookup
-from commands.general.groups.glossary import permissions
 
-_GUARDS = {"word": permissions.may_change}
+from bot.framework import hooks
+from bot.framework.feature import Feature, Handler, Lookup
+from bot.i18n import Text
+from commands.general.groups.glossary import commands, handlers, lookup, permissions
+from storage.session import UnitOfWork
+
+_GUARDS = {"word": permissions.require_can_edit_entry}
 
 feature = Feature[UnitOfWork](
     name="glossary",
     description=Text("words that the group has explained"),
     commands=(
-        Handler(commands.List, handlers.list_words),
-        Handler(commands.Add, handlers.add, customize_form=handlers.add_window, undo=handlers.take_back),
+        Handler(commands.ListGlossaryEntries, handlers.list_glossary_entries),
         Handler(
-            commands.Edit, handlers.edit, _GUARDS, customize_form=handlers.window, undo=handlers.take_back
+            commands.AddGlossaryEntry,
+            handlers.add_glossary_entry,
+            customize_form=handlers.customize_add_form,
+            undo=handlers.undo_glossary_change,
         ),
-        Handler(commands.Remove, handlers.remove, _GUARDS, undo=handlers.take_back),
+        Handler(
+            commands.EditGlossaryEntry,
+            handlers.edit_glossary_entry,
+            _GUARDS,
+            customize_form=handlers.customize_edit_form,
+            undo=handlers.undo_glossary_change,
+        ),
+        Handler(
+            commands.RemoveGlossaryEntry,
+            handlers.remove_glossary_entry,
+            _GUARDS,
+            undo=handlers.undo_glossary_change,
+        ),
     ),
     entities=(
         Lookup(
-            commands.WORD,
-            lookup.find,
-            lookup.suggest,
+            commands.GLOSSARY_ENTITY,
+            lookup.get_glossary_entry,
+            lookup.suggest_glossary_entries,
             lambda entry: str(entry.term),
-            which=Text("Which word do you mean?"),
+            choice_prompt=Text("Which word do you mean?"),
         ),
     ),
-    hooks=(hooks.group_page(handlers.on_group_page),),
+    hooks=(hooks.group_page(handlers.render_glossary_link),),
     audit={
         "glossary.added": Text("Word explained"),
         "glossary.changed": Text("Meaning of a word changed"),

@@ -15,14 +15,16 @@ from bot.framework.commands import (
 )
 from bot.framework.params import EntityParam, IntParam, LongTextParam, TextParam
 from bot.i18n import Text
-from storage.groups.glossary import Word
+from storage.groups.glossary import GlossaryEntry
 
-WORD: Final = "glossary word"
-_WHICH = EntityParam(WORD, description=Text("which word"), label=Text("Word"), bare=True)
-_MEANING = LongTextParam(description=Text("what it means"), label=Text("What does it mean?"), max_length=500)
+GLOSSARY_ENTITY: Final = "glossary word"
+_WORD_PARAM = EntityParam(GLOSSARY_ENTITY, description=Text("which word"), label=Text("Word"), bare=True)
+_MEANING_PARAM = LongTextParam(
+    description=Text("what it means"), label=Text("What does it mean?"), max_length=500
+)
 
 
-class Add(Command):
+class AddGlossaryEntry(Command):
     path = "glossary add"
     title = Text("Explain a word")
     description = Text("Explain a word for the group")
@@ -37,21 +39,24 @@ class Add(Command):
         ),
     ]
     """The term. Unquoted input also contains the meaning, which the form splits off."""
-    meaning: Annotated[str, _MEANING]
+    meaning: Annotated[str, _MEANING_PARAM]
 
 
-class Edit(Command):
+class EditGlossaryEntry(Command):
     path = "glossary edit"
     title = Text("Change meaning")
     description = Text("Change what a word means")
     example = Text('/glossary edit PDP "How our policies are made"')
     form = FormSpec(Text("Save"))
 
-    word: Annotated[Word, EntityParam(WORD, description=Text("which word"), label=Text("Word"), bare=True)]
-    meaning: Annotated[str, _MEANING]
+    word: Annotated[
+        GlossaryEntry,
+        EntityParam(GLOSSARY_ENTITY, description=Text("which word"), label=Text("Word"), bare=True),
+    ]
+    meaning: Annotated[str, _MEANING_PARAM]
 
 
-class Remove(Command):
+class RemoveGlossaryEntry(Command):
     path = "glossary remove"
     title = Text("Remove word")
     description = Text("Remove a word from the glossary")
@@ -59,10 +64,10 @@ class Remove(Command):
     form = FormSpec(Text("Remove word"))
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    word: Annotated[Word, _WHICH]
+    word: Annotated[GlossaryEntry, _WORD_PARAM]
 
 
-class List(Command):
+class ListGlossaryEntries(Command):
     path = "glossary"
     aliases = ("glossary list", "glossary show")
     title = Text("Glossary")

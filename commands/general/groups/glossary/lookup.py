@@ -8,34 +8,40 @@ from bot.blocks import make_button
 from bot.errors import not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
-from bot.i18n import Text, verbatim
+from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Suggestion
-from commands.general.groups.glossary.commands import List
+from commands.general.groups.glossary.commands import ListGlossaryEntries
 from storage.db.normalize import filter_matches
 from storage.groups import glossary
-from storage.groups.glossary import Word
+from storage.groups.glossary import GlossaryEntry
 from storage.session import UnitOfWork
 
-SUGGESTED = 25
+MAX_SUGGESTIONS = 25
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Word:
+def get_glossary_entry(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> GlossaryEntry:
     """Return the group's glossary entry for a term or a button's key.
 
     Raises:
         CommandError: There is no such entry.
     """
-    entry = (glossary.by_key if is_key else glossary.find)(ctx.tx, ctx.group.id, typed)
+    entry = (glossary.find_by_key if is_key else glossary.find_by_term)(ctx.tx, ctx.group.id, text)
     if entry is None:
         raise not_found(
-            Text("I cannot find this word."), make_button(Text("Glossary"), List.path, ctx.group.id)
+            Text("I cannot find this word."),
+            make_button(Text("Glossary"), ListGlossaryEntries.path, ctx.group.id),
         )
     return entry
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_glossary_entries(
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest the group's glossary terms that match the text."""
     matches = filter_matches(
-        glossary.of_group(ctx.tx, ctx.group.id, ctx.begins), typed, suits, lambda entry: entry.word
+        glossary.list_entries(ctx.tx, ctx.group.id, ctx.visible_since),
+        text,
+        is_suitable,
+        lambda entry: entry.term,
     )
-    return [Suggestion(entry.word, verbatim(entry.word)) for entry in matches[:SUGGESTED]]
+    return [Suggestion(entry.term, verbatim_text(entry.term)) for entry in matches[:MAX_SUGGESTIONS]]

@@ -6,14 +6,14 @@ from bot.errors import permission_denied
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.members import Role
-from storage.groups.glossary import Word
+from storage.groups.glossary import GlossaryEntry
 from storage.session import UnitOfWork
 
 
-def may_change(ctx: CommandContext[UnitOfWork], word: Word) -> None:
+def require_can_edit_entry(ctx: CommandContext[UnitOfWork], entry: GlossaryEntry) -> None:
     """Check that the caller wrote the glossary entry or is at least a facilitator."""
     membership = ctx.membership_or_none
     if membership is None or (
-        membership.number != word.author and membership.acts_as.rank < Role.FACILITATOR.rank
+        membership.number != entry.author and membership.effective_role.rank < Role.FACILITATOR.rank
     ):
-        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=word.name))
+        raise permission_denied(Text("Only {name} or a facilitator can change this.", name=entry.author_name))

@@ -11,17 +11,17 @@ from bot.blocks import Paragraph
 from bot.errors import CommandError, FormRequired, not_found, permission_denied
 from bot.framework.buttons import make_inverse_buttons
 from bot.framework.context import CommandContext
-from bot.framework.delivery_status import can_be_posted_again, explain
+from bot.framework.delivery_status import can_be_posted_again, explain_delivery_failure
 from bot.framework.events import ChannelAdded
 from bot.i18n import Bold, Plural, Text, join_and
 from bot.models.interactions import Form, FormField, Reply, RequestSource
 from bot.models.members import GroupStatus
 from commands.general.groups import views
-from commands.general.groups.commands import Change, Home, Resend
+from commands.general.groups.commands import ChannelChange, ManageChannels, ResendFailedMessages
 from commands.general.groups.handlers import mailing_lists
-from commands.general.groups.lookup import list_channels
-from commands.general.groups.notifications import FREED
-from commands.general.groups.permissions import check_channel
+from commands.general.groups.lookup import list_group_channels
+from commands.general.groups.notifications import CHANNEL_FREED_MESSAGE
+from commands.general.groups.permissions import require_usable_channel
 from storage import audit
 from storage.digests import pinned_card
 from storage.engine import dead_letters, outbox
@@ -30,131 +30,142 @@ from storage.members import memberships, offices, sync_state
 from storage.session import UnitOfWork
 
 
-def home(ctx: CommandContext[UnitOfWork], command: Home) -> Reply:
+def manage_channels(ctx: CommandContext[UnitOfWork], command: ManageChannels) -> Reply:
     """Add or remove a channel, or list the group's channels if no change is requested.
 
     Typing the command in a channel that has no group adds that channel.
     """
-    owner = groups.find_by_channel(ctx.tx, str(ctx.request.channel.home))
+    owner = groups.find_by_channel(ctx.tx, str(ctx.request.channel.without_thread))
     is_own_channel = owner is not None and owner.id == ctx.group.id
-    if command.change is Change.REMOVE:
-        return _remove(ctx, command.home or ctx.request.channel.home)
-    if command.change is Change.ADD and command.home is not None and command.home.is_mailing_list:
-        return mailing_lists.ask(ctx, command.home)
+    if command.change is ChannelChange.REMOVE:
+        return _remove_channel(ctx, command.home or ctx.request.channel.without_thread)
+    if command.change is ChannelChange.ADD and command.home is not None and command.home.is_mailing_list:
+        return mailing_lists.request_list_consent(ctx, command.home)
     on_web = not ctx.tx.capabilities.get(ctx.request.channel).has_channels
-    if command.change is Change.ADD and on_web:  # A web page cannot be added, so ask for a mailing list.
-        raise FormRequired(Home.path)
-    if command.change is Change.ADD or (
-        ctx.request.source is not RequestSource.PRESS and owner is None and not on_web
+    if (
+        command.change is ChannelChange.ADD and on_web
+    ):  # A web page cannot be added, so ask for a mailing list.
+        raise FormRequired(ManageChannels.path)
+    if command.change is ChannelChange.ADD or (
+        ctx.request.source is not RequestSource.CLICK and owner is None and not on_web
     ):
-        return _add(ctx)
+        return _add_channel(ctx)
     can_add_channel, can_add_mailing_list = (
         not (is_own_channel or on_web or ctx.request.channel.is_private),
-        bool(ctx.web and ctx.web.mails),
+        bool(ctx.web and ctx.web.can_send_email),
     )
-    return views.channels(ctx.group, list_channels(ctx), adds=can_add_channel, mails=can_add_mailing_list)
+    return views.render_channel_list(
+        ctx.group,
+        list_group_channels(ctx),
+        can_add_channel=can_add_channel,
+        can_add_mailing_list=can_add_mailing_list,
+    )
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_channel_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Replace the form's fields by a single email address when a mailing list is being added."""
-    if known.get("change") is not Change.ADD:
+    if arguments.get("change") is not ChannelChange.ADD:
         return form
-    error = next((field.fault for field in form.fields if field.name == "home"), None)
+    error = next((field.error for field in form.fields if field.name == "home"), None)
     address = FormField(
         "home",
         Text("E-mail address"),
         required=True,
-        value=ctx.request.given.get("home", ""),
-        fault=error,
-        most=254,
+        value=ctx.request.arguments.get("home", ""),
+        error=error,
+        max_length=254,
         hint=Text("Of a mailing list, or of one person. We ask there first."),
     )
     title = Text("Add a mailing list")
-    return replace(form, title=title, question=None, submit=Text("Ask this address"), fields=(address,))
+    return replace(form, title=title, subtitle=None, submit_label=Text("Ask this address"), fields=(address,))
 
 
-def _remove(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
+def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
     """Remove a channel from the group.
 
     A coordinator cannot remove the last one, because the group would have nowhere to post, unless it is a
     mailing list and the group has a web page. A workspace administrator can free any channel.
     """
-    tx, group, channels = ctx.tx, ctx.group, list_channels(ctx)
+    tx, group, channels = ctx.tx, ctx.group, list_group_channels(ctx)
     channel = next((candidate for candidate in channels if candidate.ref == ref), None)
     if channel is None:
-        names = join_and(*(candidate.words for candidate in channels))
+        names = join_and(*(candidate.label for candidate in channels))
         raise not_found(
             Text("{group} does not meet there. Its channels: {names}.", group=group.name, names=names)
         )
-    if len(channels) == 1 and ctx.is_coordinator and not (ref.is_mailing_list and group.address):
+    if len(channels) == 1 and ctx.is_coordinator and not (ref.is_mailing_list and group.slug):
         raise CommandError(
             Text("This is the only channel of {group}. Add another one first.", group=group.name)
         )
     if ctx.is_coordinator:
         offices.require_no_pending_vote(ctx)  # This may be the only channel where voters see that poll.
     for member in memberships.list_current(tx, group.id) if ctx.is_coordinator else ():
-        is_protected = offices.is_protected(ctx, member) and not member.by_mail
-        if is_protected and sync_state.has_left(tx, member.person_id, group.id, without=str(ref)):
+        is_protected = offices.is_protected(ctx, member) and not member.started_by_email
+        if is_protected and sync_state.has_left_group(
+            tx, member.person_id, group.id, ignored_address=str(ref)
+        ):
             offices.require_can_remove(ctx, member)  # Removing their only channel would remove the member.
-    groups.remove_home(tx, group.id, str(ref))
+    groups.remove_channel(tx, group.id, str(ref))
     if ctx.is_coordinator:
-        _entry(ctx, "removed", str(ref))
+        _log_channel_change(ctx, "removed", str(ref))
         undo_buttons = (
-            make_inverse_buttons(Home.path, *group.mark, ("change", "add"))
-            if ref == ctx.request.channel.home
+            make_inverse_buttons(ManageChannels.path, *group.button_payload, ("change", "add"))
+            if ref == ctx.request.channel.without_thread
             else ()
         )
-        return Reply.of(
-            Text("{removed} {channel}", removed=Bold(Text("Removed:")), channel=channel.words), *undo_buttons
+        return Reply.from_text(
+            Text("{removed} {channel}", removed=Bold(Text("Removed:")), channel=channel.label), *undo_buttons
         )
     entry_number = audit.append_entry(
         tx,
         group.id,
         "group.freed",
         ctx.now,
-        by=None,
+        actor=None,
         facts={"home": str(ref)},
-        personal={"name": (ctx.generate_key(), ctx.request.known.name)},
+        personal={"name": (ctx.generate_key(), ctx.request.platform_info.name)},
     )
-    outbox.enqueue_message(tx, FREED, f"{group.id}/{entry_number}", str(ref), ctx.now)
-    return Reply.of(Text("{group} no longer meets in {channel}.", group=group.name, channel=channel.words))
+    outbox.enqueue_message(tx, CHANNEL_FREED_MESSAGE, f"{group.id}/{entry_number}", str(ref), ctx.now)
+    return Reply.from_text(
+        Text("{group} no longer meets in {channel}.", group=group.name, channel=channel.label)
+    )
 
 
-def _add(ctx: CommandContext[UnitOfWork]) -> Reply:
+def _add_channel(ctx: CommandContext[UnitOfWork]) -> Reply:
     tx, group, origin = ctx.tx, ctx.group, ctx.request.channel
-    channel, platform_info = str(origin.home), ctx.request.known
+    channel, platform_info = str(origin.without_thread), ctx.request.platform_info
     if not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator of {group} can add a channel.", group=group.name))
     if origin.is_private:
         raise CommandError(Text("A group meets in a channel. Type this in the channel that you want to add."))
-    check_channel(ctx)
+    require_usable_channel(ctx)
     owner = groups.find_by_channel(tx, channel)
     if owner is not None and owner.id == group.id:
         raise CommandError(Text("{group} meets here already.", group=group.name))
-    if owner is not None and owner.stage is not GroupStatus.CLOSED:
+    if owner is not None and owner.status is not GroupStatus.CLOSED:
         raise CommandError(Text("{group} meets in this channel. Choose another one.", group=owner.name))
     if owner is not None:
-        groups.remove_home(tx, owner.id, channel)
-    if not groups.add_channel(tx, group.id, channel, ctx.now, platform_info.channel):
+        groups.remove_channel(tx, owner.id, channel)
+    if not groups.add_channel(tx, group.id, channel, ctx.now, platform_info.channel_name):
         raise CommandError(Text("Somebody gave this channel to another group just now."))
-    _entry(ctx, "added", channel)
+    _log_channel_change(ctx, "added", channel)
     dead_letters.retry_dead_letters(tx, channel, ctx.now)
-    pinned_card.post(tx, group.id, channel, ctx.now)
+    pinned_card.enqueue_pinned_card(tx, group.id, channel, ctx.now)
     ctx.emit(ChannelAdded(channel))
     added = Text(
         "{added} this channel. Polls of {group} appear here, too.",
         added=Bold(Text("Added:")),
         group=group.name,
     )
-    return Reply((Paragraph(added), *views.not_allowed_here(platform_info)))
+    return Reply((Paragraph(added), *views.render_missing_permissions(platform_info)))
 
 
-def _entry(ctx: CommandContext[UnitOfWork], change: str, channel: str) -> None:
+def _log_channel_change(ctx: CommandContext[UnitOfWork], change: str, channel: str) -> None:
     facts = {"change": change, "home": channel}
-    audit.append_entry(ctx.tx, ctx.group.id, "group.home", ctx.now, by=ctx.membership.number, facts=facts)
+    audit.append_entry(ctx.tx, ctx.group.id, "group.home", ctx.now, actor=ctx.membership.number, facts=facts)
 
 
-def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
+def resend_failed_messages(ctx: CommandContext[UnitOfWork], command: ResendFailedMessages) -> Reply:
     """Queue the group's undelivered messages again.
 
     The engine adds the outcome of the delivery to the reply, as it does for all new messages.
@@ -162,17 +173,21 @@ def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
     Raises:
         CommandError: No message has failed, or none can be retried.
     """
-    failures = dead_letters.in_homes(ctx.tx, ctx.group.id)
+    failures = dead_letters.list_channel_failures(ctx.tx, ctx.group.id)
     if not failures:
         raise CommandError(Text("Nothing of {group} waits to be posted again.", group=ctx.group.name))
     count = sum(
         dead_letters.retry_dead_letters(ctx.tx, address, ctx.now, failure)
         for address, is_dead_letter, failure in failures
-        if can_be_posted_again(failure, is_given_up=is_dead_letter)
+        if can_be_posted_again(failure, is_dead_letter=is_dead_letter)
     )
     if not count:
         address, is_dead_letter, failure = failures[0]
         raise CommandError(
-            explain(failure, ChannelRef.parse(address), ctx.tx.capabilities, is_given_up=is_dead_letter)
+            explain_delivery_failure(
+                failure, ChannelRef.parse(address), ctx.tx.capabilities, is_dead_letter=is_dead_letter
+            )
         )
-    return Reply.of(Plural("I try to post {n} message again.", "I try to post {n} messages again.", n=count))
+    return Reply.from_text(
+        Plural("I try to post {n} message again.", "I try to post {n} messages again.", n=count)
+    )

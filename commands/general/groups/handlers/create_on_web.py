@@ -11,19 +11,27 @@ from bot.addresses import ChannelRef
 from bot.blocks import Button, ButtonRow, ButtonStyle, Paragraph, make_button
 from bot.dates.timezones import get_timezone
 from bot.errors import CommandError, FieldError, permission_denied
-from bot.framework.buttons import page_link
+from bot.framework.buttons import make_page_link
 from bot.framework.context import CommandContext
 from bot.i18n import Bold, Text
 from bot.models.interactions import FieldType, Form, FormField, Reply
-from bot.models.members import own_zone
-from bot.models.notifications import in_a_week
+from bot.models.members import get_own_timezone
+from bot.models.notifications import get_evening_in_a_week
 from bot.parse import quorum
-from commands.general.groups.commands import ABOUT, CITY_HINT, PASTED, QUESTION, WHAT_FOR, Create, Rules
-from commands.general.groups.rules import address_of, is_address
+from commands.general.groups.commands import (
+    CITY_HINT,
+    DESCRIPTION_LABEL,
+    MAX_DESCRIPTION_LENGTH,
+    MAX_INVITEES_LENGTH,
+    MAX_QUESTION_LENGTH,
+    CreateGroup,
+    RulesPreset,
+)
+from commands.general.groups.rules import is_valid_page_address, make_page_address
 from storage.groups import groups
 from storage.session import UnitOfWork
 
-ALONE = 3
+MAX_SOLO_GROUPS = 3
 """Groups that a person can have created without anybody else having joined them."""
 
 
@@ -32,7 +40,7 @@ def is_on_web(ctx: CommandContext[UnitOfWork]) -> bool:
     return ctx.tx.capabilities.get(ctx.request.channel).has_pages
 
 
-def at_its_page(ctx: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
+def make_page_context(ctx: CommandContext[UnitOfWork], name: str) -> CommandContext[UnitOfWork]:
     """Return a context whose channel is an unused page for a group with this name.
 
     The caller's email address is stored if it was not yet.
@@ -40,62 +48,74 @@ def at_its_page(ctx: CommandContext[UnitOfWork], name: str) -> CommandContext[Un
     Raises:
         CommandError: The caller may not create a group.
     """
-    _may_start(ctx)
+    _require_can_create(ctx)
     address = next(
         candidate
-        for candidate in _addresses(name)
-        if groups.find_by_channel(ctx.tx, str(_page(candidate))) is None
+        for candidate in _generate_addresses(name)
+        if groups.find_by_channel(ctx.tx, str(_make_page_channel(candidate))) is None
     )
     # Invitations show the sender's address.
-    if ctx.web is not None and ctx.request.known.mail and not ctx.web.address_of(ctx.tx, ctx.account):
-        ctx.web.keep(ctx.tx, ctx.account, ctx.request.known.mail)
-    return replace(ctx, request=replace(ctx.request, channel=_page(address)))
+    if (
+        ctx.web is not None
+        and ctx.request.platform_info.email
+        and not ctx.web.read_email_address(ctx.tx, ctx.account)
+    ):
+        ctx.web.save_email_address(ctx.tx, ctx.account, ctx.request.platform_info.email)
+    return replace(ctx, request=replace(ctx.request, channel=_make_page_channel(address)))
 
 
-def _may_start(ctx: CommandContext[UnitOfWork]) -> None:
-    if not ctx.request.known.may_start:
+def _require_can_create(ctx: CommandContext[UnitOfWork]) -> None:
+    if not ctx.request.platform_info.can_create_group:
         raise permission_denied(Text("Groups here are started by people who belong to one."))
-    solo_count = 0 if ctx.person.id is None else groups.started_alone(ctx.tx, ctx.person.id)
-    if solo_count >= ALONE:
+    solo_count = (
+        0 if ctx.person_id.id is None else groups.count_created_without_members(ctx.tx, ctx.person_id.id)
+    )
+    if solo_count >= MAX_SOLO_GROUPS:
         raise CommandError(
             Text("Nobody has joined {n} of your groups yet. Invite people there first.", n=solo_count)
         )
 
 
-def _page(address: str) -> ChannelRef:
+def _make_page_channel(address: str) -> ChannelRef:
     return ChannelRef.for_page(address)
 
 
-def _addresses(name: str) -> Iterator[str]:
+def _generate_addresses(name: str) -> Iterator[str]:
     """Yield the page address derived from a name, followed by numbered variants of it."""
-    slug = address_of(name)[:34].strip("-") or "group"
-    yield from filter(is_address, chain([slug], (f"{slug}-{number}" for number in count(2))))
+    slug = make_page_address(name)[:34].strip("-") or "group"
+    yield from filter(is_valid_page_address, chain([slug], (f"{slug}-{number}" for number in count(2))))
 
 
-def first_steps(ctx: CommandContext[UnitOfWork], command: Create) -> Reply | None:
+def run_first_steps(ctx: CommandContext[UnitOfWork], command: CreateGroup) -> Reply | None:
     """Open the first poll and invite the people that were entered when the group was created.
 
     Returns:
         The reply to show, or None for a group in a chat for which neither was entered.
     """
-    name, group_payload = page_link(ctx.group.name, ctx.group.address), ctx.group.mark
+    name, group_payload = make_page_link(ctx.group.name, ctx.group.slug), ctx.group.button_payload
     ready = Paragraph(Text("{ready}", ready=Bold(Text("{group} is ready.", group=name))))
     reply = None
     if command.ask:
-        closes_at = in_a_week(ctx.now, ctx.locale.zone).astimezone(get_timezone(ctx.locale.zone))
-        reply = _does(ctx, "ask", "poll open", question=command.ask, closes=f"{closes_at:%Y-%m-%d %H:%M}")
+        closes_at = get_evening_in_a_week(ctx.now, ctx.locale.timezone).astimezone(
+            get_timezone(ctx.locale.timezone)
+        )
+        reply = _invoke_command(
+            ctx, "ask", "poll open", question=command.ask, closes=f"{closes_at:%Y-%m-%d %H:%M}"
+        )
     if command.people:
         send = {"send": "yes"} if command.send else {}
-        reply = _does(ctx, "people", "member import", list=command.people, **send)
+        reply = _invoke_command(ctx, "people", "member import", list=command.people, **send)
         if not command.send:
             return reply
     if reply is None and is_on_web(ctx):
         ask_button = Button(Text("Ask a first question"), "poll open", group_payload, ButtonStyle.PRIMARY)
-        return Reply.of(ready.text, ask_button, Button(Text("Invite people"), "member import", group_payload))
-    return reply and replace(reply, blocks=(ready, *reply.blocks, *_choice(ctx)))
+        return Reply.from_text(
+            ready.text, ask_button, Button(Text("Invite people"), "member import", group_payload)
+        )
+    return reply and replace(reply, blocks=(ready, *reply.blocks, *_render_stakeholder_prompt(ctx)))
 
 
-def _choice(ctx: CommandContext[UnitOfWork]) -> tuple[ButtonRow, ...]:
+def _render_stakeholder_prompt(ctx: CommandContext[UnitOfWork]) -> tuple[ButtonRow, ...]:
     """Offer the founder a button to choose a stakeholder group, since they do not belong to one yet."""
     if not is_on_web(ctx) or not groups.list_open_stakeholders(ctx.tx, ctx.group.id):
         return ()
@@ -106,43 +126,48 @@ def _choice(ctx: CommandContext[UnitOfWork]) -> tuple[ButtonRow, ...]:
     )
 
 
-def _does(ctx: CommandContext[UnitOfWork], field: str, path: str, **values: str) -> Reply:
+def _invoke_command(ctx: CommandContext[UnitOfWork], field: str, path: str, **values: str) -> Reply:
     """Run another command as a button click, and attach any error to `field` of the creation form."""
     try:
         return ctx.invoke_button(
-            Button(Text("Next", context="page"), path, (*ctx.group.mark, *values.items()))
+            Button(Text("Next", context="page"), path, (*ctx.group.button_payload, *values.items()))
         )
     except CommandError as error:
-        raise CommandError(error.text, error.why, (FieldError(field, error.text),)) from error
+        raise CommandError(error.text, error.code, (FieldError(field, error.text),)) from error
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_web_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Build the browser's forms for creating a group.
 
     The first asks for everything except the city. The last asks for the city if needed, and for confirmation.
     """
-    _may_start(ctx)
-    fields, raw_values = {field.name: field for field in form.fields}, ctx.request.given
+    _require_can_create(ctx)
+    fields, raw_values = {field.name: field for field in form.fields}, ctx.request.arguments
     city = replace(fields["zone"], required=True, hint=CITY_HINT, value=raw_values.get("zone", ""))
-    if known.get("send"):
-        submit = Text("Start and invite") if known.get("people") else Text("Start group")
-        title = Text("Start {group}", group=known.get("name", ""))
-        has_timezone = known.get("zone") or (not city.value and own_zone(ctx.person, ctx.request.known))
+    if arguments.get("send"):
+        submit = Text("Start and invite") if arguments.get("people") else Text("Start group")
+        title = Text("Start {group}", group=arguments.get("name", ""))
+        has_timezone = arguments.get("zone") or (
+            not city.value and get_own_timezone(ctx.person_id, ctx.request.platform_info)
+        )
         return replace(
-            form, title=title, question=title, submit=submit, fields=() if has_timezone else (city,)
+            form, title=title, subtitle=title, submit_label=submit, fields=() if has_timezone else (city,)
         )
     name, rules = fields["name"], replace(fields["rules"], required=True, hint=None)
     question_field = FormField(
-        "ask", Text("First question"), hint=Text("It stands in the invitation."), most=QUESTION
+        "ask",
+        Text("First question"),
+        hint=Text("It stands in the invitation."),
+        max_length=MAX_QUESTION_LENGTH,
     )
     people_field = FormField(
         "people",
         Text("Who else?"),
-        FieldType.LONG,
-        most=PASTED,
+        FieldType.LONG_TEXT,
+        max_length=MAX_INVITEES_LENGTH,
         hint=Text("One per line: name, e-mail address, stakeholder group. Or paste a table."),
     )
-    stakeholder_names = " | ".join(known.get("stakeholders", ()))
+    stakeholder_names = " | ".join(arguments.get("stakeholders", ()))
     stakeholders = (
         (FormField("stakeholders", Text("Stakeholder groups"), value=stakeholder_names),)
         if stakeholder_names
@@ -152,16 +177,19 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
     form_fields = (
         name,
         FormField(
-            "about", WHAT_FOR, hint=Text("One sentence. It stands on the page of the group."), most=ABOUT
+            "about",
+            DESCRIPTION_LABEL,
+            hint=Text("One sentence. It stands on the page of the group."),
+            max_length=MAX_DESCRIPTION_LENGTH,
         ),
         question_field,
         people_field,
-        replace(rules, value=rules.value or Rules.MAJORITY.value),
-        quorum.number_field(raw_quorum)
-        if quorum.asks_for_number(raw_quorum)
-        else quorum.menu(known.get("turnout")),
+        replace(rules, value=rules.value or RulesPreset.MAJORITY.value),
+        quorum.make_number_field(raw_quorum)
+        if quorum.needs_number_field(raw_quorum)
+        else quorum.make_menu_field(arguments.get("turnout")),
         *stakeholders,
         *((city,) if city.value else ()),
     )
-    form = replace(form, title=Text("Start a group"), submit=Text("Continue"), fields=form_fields)
-    return form.filled({**raw_values, "turnout": ""})
+    form = replace(form, title=Text("Start a group"), submit_label=Text("Continue"), fields=form_fields)
+    return form.with_initial_values({**raw_values, "turnout": ""})

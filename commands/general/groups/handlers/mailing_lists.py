@@ -15,8 +15,8 @@ from bot.i18n import Bold, LongDate, Text
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.ports import EmailQuota
-from commands.general.groups.commands import Allow
-from commands.general.groups.notifications import ASKS
+from commands.general.groups.commands import AllowMailingList
+from commands.general.groups.notifications import LIST_CONSENT_MESSAGE
 from storage import audit
 from storage.engine import outbox
 from storage.groups import groups, mailing_lists
@@ -24,12 +24,12 @@ from storage.integrations import recipients
 from storage.integrations.recipients import RecipientKind
 from storage.session import UnitOfWork
 
-GOOD_FOR = timedelta(days=7)
-AGAIN = timedelta(days=90)
+CODE_LIFETIME = timedelta(days=7)
+REQUEST_COOLDOWN = timedelta(days=90)
 """How long no group can ask a list again after a request that was not confirmed."""
 
 
-def ask(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
+def request_list_consent(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
     """Send a mailing list one email that asks whether the group may post there.
 
     Raises:
@@ -37,30 +37,33 @@ def ask(ctx: CommandContext[UnitOfWork], channel: ChannelRef) -> Reply:
             of new addresses is used up.
     """
     tx, address = ctx.tx, channel.channel
-    if ctx.web is None or not ctx.web.mails:
+    if ctx.web is None or not ctx.web.can_send_email:
         raise CommandError(Text("This server cannot send e-mail yet. Ask the person who runs it."))
     owner = groups.find_by_channel(tx, str(channel))
-    if owner is not None and owner.stage is not GroupStatus.CLOSED:
+    if owner is not None and owner.status is not GroupStatus.CLOSED:
         raise CommandError(Text("{group} posts on this mailing list already.", group=owner.name))
-    request = mailing_lists.at_address(tx, address)
-    if request is not None and ctx.now < request.at + AGAIN:
+    request = mailing_lists.find_by_address(tx, address)
+    if request is not None and ctx.now < request.requested_at + REQUEST_COOLDOWN:
         raise CommandError(
-            Text("This list was asked already. You can ask again on {day}.", day=LongDate(request.at + AGAIN))
+            Text(
+                "This list was asked already. You can ask again on {day}.",
+                day=LongDate(request.requested_at + REQUEST_COOLDOWN),
+            )
         )
-    if ctx.web.everybody_starts and not tx.spend_new_addresses(
-        EmailQuota.NEW_GROUPS, ctx.now, 1, ctx.person.id
+    if ctx.web.has_open_signup and not tx.spend_email_quota(
+        EmailQuota.NEW_GROUPS, ctx.now, 1, ctx.person_id.id
     ):
         raise CommandError(Text("This server writes to no more new addresses today. Try again tomorrow."))
-    mailing_lists.ask(tx, address, ctx.generate_key(), ctx.group.id, ctx.membership.number, ctx.now)
-    outbox.enqueue_message(tx, ASKS, address, str(channel), ctx.now)
+    mailing_lists.save_request(tx, address, ctx.generate_key(), ctx.group.id, ctx.membership.number, ctx.now)
+    outbox.enqueue_message(tx, LIST_CONSENT_MESSAGE, address, str(channel), ctx.now)
     text = Text(
         "I have asked {address}. Nothing else goes there until a coordinator opens the link in my e-mail.",
         address=address,
     )
-    return Reply.of(text)
+    return Reply.from_text(text)
 
 
-def allow(ctx: CommandContext[UnitOfWork], command: Allow) -> Reply:
+def allow_mailing_list(ctx: CommandContext[UnitOfWork], command: AllowMailingList) -> Reply:
     """Add a mailing list to the group that asked for it, given the code that was sent to the list.
 
     Raises:
@@ -68,19 +71,19 @@ def allow(ctx: CommandContext[UnitOfWork], command: Allow) -> Reply:
             another group uses the list.
     """
     tx = ctx.tx
-    request = mailing_lists.by_code(tx, command.code.strip())
-    if request is None or ctx.now > request.at + GOOD_FOR:
+    request = mailing_lists.find_by_code(tx, command.code.strip())
+    if request is None or ctx.now > request.requested_at + CODE_LIFETIME:
         raise not_found(Text("This code is wrong, or older than 7 days."))
-    ctx = ctx.within(tx.context(ctx.account, ctx.request.channel, request.group_id))
+    ctx = ctx.for_group(tx.load_context(ctx.account, ctx.request.channel, request.group_id))
     if not ctx.is_coordinator:
         raise permission_denied(Text("Only a coordinator of {group} can agree.", group=ctx.group.name))
     channel = str(ChannelRef.for_email(request.address))
     if not groups.add_channel(tx, ctx.group.id, channel, ctx.now, request.address):
         raise CommandError(Text("Another group posts on this mailing list."))
     recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, ctx.membership.number)
-    mailing_lists.forget(tx, request.address)
+    mailing_lists.delete_request(tx, request.address)
     facts = {"change": "added", "home": channel}
-    audit.append_entry(tx, ctx.group.id, "group.home", ctx.now, by=ctx.membership.number, facts=facts)
+    audit.append_entry(tx, ctx.group.id, "group.home", ctx.now, actor=ctx.membership.number, facts=facts)
     ctx.emit(ChannelAdded(channel))
     added = Text(
         "{added} {address}. Polls of {group} appear there, too.",
@@ -88,4 +91,4 @@ def allow(ctx: CommandContext[UnitOfWork], command: Allow) -> Reply:
         address=request.address,
         group=ctx.group.name,
     )
-    return Reply.of(added)
+    return Reply.from_text(added)

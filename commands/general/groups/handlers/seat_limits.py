@@ -12,47 +12,49 @@ from bot.i18n.input_words import matches_text
 from storage.groups import groups, seat_limits
 from storage.session import UnitOfWork
 
-_EACH = re.compile(r"\s*(.+?)[\s:：=]*(\d{1,5})\s*([%％٪]?)\s*")
+_LIMIT_PATTERN = re.compile(r"\s*(.+?)[\s:：=]*(\d{1,5})\s*([%％٪]?)\s*")
 
 
-def read(ctx: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]) -> dict[int, str]:
+def parse_seat_limits(ctx: CommandContext[UnitOfWork], raw: str, errors: list[FieldError]) -> dict[int, str]:
     """Parse limits such as "government 25, youth 10%", appending the first error to `errors`.
 
     Returns:
         The limits ("25", "10%") by stakeholder group id. The text "none" gives no limits.
     """
     limits: dict[int, str] = {}
-    for item in () if matches_text(typed, "none") else filter(str.strip, re.split(r"[,;|，、،；؛]", typed)):
-        match = _EACH.fullmatch(item)
+    for item in () if matches_text(raw, "none") else filter(str.strip, re.split(r"[,;|，、،；؛]", raw)):
+        match = _LIMIT_PATTERN.fullmatch(item)
         if match is None or int(match[2]) < 1 or (match[3] and int(match[2]) > 100):
             example = Code(Text('places:"government 25, youth 10%"'))
             message = Text(
                 "Write a stakeholder group and a number from 1 on, or a share: {example}", example=example
             )
-            faults.append(FieldError("places", message))
+            errors.append(FieldError("places", message))
             break
         try:
-            stakeholder = ctx.registry.entities["stakeholder"].find(ctx, match[1], False)
+            stakeholder = ctx.registry.entities["stakeholder"].get(ctx, match[1], False)
         except CommandError as error:
-            faults.append(FieldError("places", error.text))
+            errors.append(FieldError("places", error.text))
             break
         limits[stakeholder.id] = f"{int(match[2])}{'%' if match[3] else ''}"
     return limits
 
 
-def save(ctx: CommandContext[UnitOfWork], limits: Mapping[int, str]) -> None:
+def save_seat_limits(ctx: CommandContext[UnitOfWork], limits: Mapping[int, str]) -> None:
     """Replace all seat limits of the group. Current members are not affected."""
     for stakeholder in groups.list_stakeholders(ctx.tx, ctx.group.id):
-        seat_limits.set_limit(ctx.tx, stakeholder.id, limits.get(stakeholder.id, ""))
+        seat_limits.set_seat_limit(ctx.tx, stakeholder.id, limits.get(stakeholder.id, ""))
 
 
-def in_words(ctx: CommandContext[UnitOfWork]) -> LazyText | None:
+def format_seat_limits(ctx: CommandContext[UnitOfWork]) -> LazyText | None:
     """Format the group's seat limits for display, or return None if it has none."""
-    limits = seat_limits.limits(ctx.tx, ctx.group.id)
-    parts = (Text("{answer} {n}", answer=StakeholderName(limit.name), n=limit.places) for limit in limits)
+    limits = seat_limits.list_seat_limits(ctx.tx, ctx.group.id)
+    parts = (Text("{answer} {n}", answer=StakeholderName(limit.name), n=limit.value) for limit in limits)
     return Text("{names}", names=join_and(*parts)) if limits else None
 
 
-def as_typed(ctx: CommandContext[UnitOfWork]) -> str:
+def format_limits_argument(ctx: CommandContext[UnitOfWork]) -> str:
     """Format the group's seat limits in the syntax that `parse_seat_limits` accepts."""
-    return ", ".join(f"{limit.name} {limit.places}" for limit in seat_limits.limits(ctx.tx, ctx.group.id))
+    return ", ".join(
+        f"{limit.name} {limit.value}" for limit in seat_limits.list_seat_limits(ctx.tx, ctx.group.id)
+    )

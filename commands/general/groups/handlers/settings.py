@@ -13,20 +13,30 @@ from bot.blocks import Button, Paragraph, make_button
 from bot.errors import CommandError, ErrorCode, FieldError, FormRequired, NothingChanged
 from bot.framework.buttons import make_inverse_buttons
 from bot.framework.context import CommandContext
-from bot.framework.events import GroupZoneChanged
+from bot.framework.events import GroupTimezoneChanged
 from bot.framework.undo import UNDO_PERIOD
-from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, verbatim
+from bot.i18n import Code, LazyText, ShortDay, Text, TimezoneCity, join_and, verbatim_text
 from bot.i18n.catalog import get_native_name
 from bot.i18n.input_words import keyword_set
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, RequestSource
 from bot.models.members import Group, JoinPolicy, SpeakerOrder
-from bot.parse.preferences import filled
+from bot.parse.preferences import prefill_locale_field
 from commands.general.groups import views
-from commands.general.groups.commands import ABOUT, STAKEHOLDER, WHAT_FOR, Set
+from commands.general.groups.commands import (
+    DESCRIPTION_LABEL,
+    MAX_DESCRIPTION_LENGTH,
+    MAX_STAKEHOLDER_LENGTH,
+    UpdateGroupSettings,
+)
 from commands.general.groups.handlers import seat_limits
-from commands.general.groups.notifications import PUBLIC
-from commands.general.groups.rules import Plan, address_of, is_address, plan
+from commands.general.groups.notifications import VISIBILITY_MESSAGE
+from commands.general.groups.rules import (
+    StakeholderPlan,
+    is_valid_page_address,
+    make_page_address,
+    plan_stakeholder_changes,
+)
 from storage.audit import append_entry
 from storage.db.normalize import confusable_skeleton, normalize_name
 from storage.digests import pinned_card
@@ -37,13 +47,15 @@ from storage.polls import polls
 from storage.session import UnitOfWork
 
 
-def refuse(faults: Sequence[FieldError]) -> None:
+def require_no_field_errors(errors: Sequence[FieldError]) -> None:
     """Raise a `CommandError` that carries all the field errors, if there are any."""
-    if faults:
-        raise CommandError(faults[0].text, ErrorCode.MALFORMED, tuple(faults))
+    if errors:
+        raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
 
 
-def unused_name(ctx: CommandContext[UnitOfWork], name: str, group_id: int | None = None) -> list[FieldError]:
+def validate_group_name(
+    ctx: CommandContext[UnitOfWork], name: str, group_id: int | None = None
+) -> list[FieldError]:
     """Return the errors in a group name, ignoring a clash with the group `group_id` itself.
 
     Names are unique within a workspace, because they identify groups in direct messages.
@@ -53,14 +65,16 @@ def unused_name(ctx: CommandContext[UnitOfWork], name: str, group_id: int | None
         return [FieldError("name", Text("A name needs letters or numbers."))]
     if confusable_skeleton(name) == "convenor":
         return [FieldError("name", Text("People would take this group for me. Choose another name."))]
-    same_name = groups.named_in(ctx.tx, str(ChannelRef(origin.platform, origin.space, "")), normalized)
+    same_name = groups.list_by_name_in_workspace(
+        ctx.tx, str(ChannelRef(origin.platform, origin.workspace, "")), normalized
+    )
     if any(group.id != group_id for group in same_name):
         message = Text("There is a group called “{name}” here already. Choose another name.", name=name)
         return [FieldError("name", message)]
     return []
 
 
-def set_settings(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
+def update_group_settings(ctx: CommandContext[UnitOfWork], command: UpdateGroupSettings) -> Reply:
     """Change the given settings, or show the settings if none is given.
 
     Each changed setting gets its own audit entry.
@@ -72,101 +86,110 @@ def set_settings(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
     tx, group = ctx.tx, ctx.group
     if command.reminders:  # This parameter has no effect, but scripts may still pass it.
         notice = Text("Reminders to vote are private. To remind the channel, press Remind voters in Details.")
-        reply = set_settings(ctx, replace(command, reminders=""))
+        reply = update_group_settings(ctx, replace(command, reminders=""))
         return replace(reply, blocks=(Paragraph(notice), *reply.blocks))
-    if command == Set():
-        return views.settings(group, seat_limits.in_words(ctx))
+    if command == UpdateGroupSettings():
+        return views.render_group_settings(group, seat_limits.format_seat_limits(ctx))
     if command.part_of or command.until:
-        link_reply, other_settings = _link(ctx, command), replace(command, part_of="", until=None)
+        link_reply, other_settings = (
+            _update_parent_link(ctx, command),
+            replace(command, part_of="", until=None),
+        )
         with suppress(NothingChanged):
-            if other_settings != Set():
-                return Reply((*set_settings(ctx, other_settings).blocks, *link_reply.blocks))
+            if other_settings != UpdateGroupSettings():
+                return Reply((*update_group_settings(ctx, other_settings).blocks, *link_reply.blocks))
         return link_reply
     if command.address and command.public is None and group.public_from:
         command = replace(command, public=True)
-    errors = unused_name(ctx, command.name, group.id) if command.name else []
-    row = groups.get_row(tx, group.id)
+    errors = validate_group_name(ctx, command.name, group.id) if command.name else []
+    row = groups.get_group_row(tx, group.id)
     wanted = {
         "name": (command.name, group.name),
-        "zone": (command.zone, group.zone),
+        "zone": (command.zone, group.timezone),
         "language": (command.language, group.language),
-        "joining": (command.joining or "", group.joining.value),
-        "speakers": (command.speakers or "", row.speakers.value),
-        "about": (command.about_, row.about),
+        "joining": (command.joining or "", group.join_policy.value),
+        "speakers": (command.speakers or "", row.speaker_order.value),
+        "about": (command.about_, row.description),
     }
     changes = {name: (str(new), old) for name, (new, old) in wanted.items() if new not in ("", old)}
     if "language" in changes:
-        errors += _cards_that_would_change(ctx, command.language)
-    stakeholder_plan = _planned(ctx, group, command.stakeholders, errors)
-    limits = _new_limits(ctx, command.places, errors)
-    address = _address(ctx, command, errors)
-    if command.joining is JoinPolicy.ROLES and not group.follows:
+        errors += _validate_language_change(ctx, command.language)
+    stakeholder_plan = _plan_stakeholders(ctx, group, command.stakeholders, errors)
+    limits = _parse_changed_limits(ctx, command.places, errors)
+    address = _resolve_page_address(ctx, command, errors)
+    if command.joining is JoinPolicy.ROLES and not group.role_sync_mode:
         example = Code("/member add @delegates")
         errors.append(
             FieldError("joining", Text("There are no roles yet. Add one first: {example}", example=example))
         )
-    refuse(errors)
-    changes_visibility = command.public is (group.public_from is None) or address != group.address
+    require_no_field_errors(errors)
+    changes_visibility = command.public is (group.public_from is None) or address != group.slug
     if not changes and stakeholder_plan is None and limits is None and not changes_visibility:
         raise NothingChanged
     if (
         changes.get("joining", ("",))[0] == JoinPolicy.EVERYBODY
-        and ctx.request.source is not RequestSource.PRESS
+        and ctx.request.source is not RequestSource.CLICK
     ):
         confirm_button = make_button(
-            Text("Let everybody join"), Set.path, group.id, joining=JoinPolicy.EVERYBODY.value
+            Text("Let everybody join"), UpdateGroupSettings.path, group.id, joining=JoinPolicy.EVERYBODY.value
         )
         text = Text("One person can join with several addresses. Use this for advice, not for decisions.")
         raise CommandError(text, ErrorCode.INCOMPLETE, buttons=(confirm_button,))
     for name, (new, _) in changes.items():
-        _set(ctx, name, new)
+        _save_setting(ctx, name, new)
     if "zone" in changes:
-        ctx.emit(GroupZoneChanged(command.zone))
-    rows = [(_LABELS[name], _value(name, new)) for name, (new, _) in changes.items()]
+        ctx.emit(GroupTimezoneChanged(command.zone))
+    rows = [(_SETTING_LABELS[name], _format_setting(name, new)) for name, (new, _) in changes.items()]
     if stakeholder_plan is not None:
-        names = _rearrange(ctx, stakeholder_plan)
+        names = _apply_stakeholder_plan(ctx, stakeholder_plan)
         listed = Text("{names}", names=join_and(*names)) if names else Text("none", context="groups")
         rows.append((Text("Stakeholder groups"), listed))
     if limits is not None:
-        seat_limits.save(ctx, limits)
-        _entry(ctx, "places", seat_limits.as_typed(ctx))
-        rows.append((Text("Places"), seat_limits.in_words(ctx) or Text("no limit")))
+        seat_limits.save_seat_limits(ctx, limits)
+        _log_setting_change(ctx, "places", seat_limits.format_limits_argument(ctx))
+        rows.append((Text("Places"), seat_limits.format_seat_limits(ctx) or Text("no limit")))
     if changes_visibility:
-        rows.append((Text("Public page"), _publish(ctx, address, public=bool(command.public))))
-    pinned_card.refresh(ctx.tx, group.id)
-    return views.changed(rows, _undo(group, changes) if len(rows) == len(changes) else ())
+        rows.append((Text("Public page"), _update_visibility(ctx, address, public=bool(command.public))))
+    pinned_card.refresh_pinned_card(ctx.tx, group.id)
+    return views.render_saved_settings(
+        rows, _make_revert_buttons(group, changes) if len(rows) == len(changes) else ()
+    )
 
 
-def _new_limits(
-    ctx: CommandContext[UnitOfWork], typed: str, faults: list[FieldError]
+def _parse_changed_limits(
+    ctx: CommandContext[UnitOfWork], text: str, errors: list[FieldError]
 ) -> dict[int, str] | None:
     """Return the new seat limits, or None if they are unchanged."""
-    is_given = typed or ctx.request.given.get("places") == ""  # An emptied form field removes all limits.
-    if not is_given or typed == seat_limits.as_typed(ctx):
+    is_given = text or ctx.request.arguments.get("places") == ""  # An emptied form field removes all limits.
+    if not is_given or text == seat_limits.format_limits_argument(ctx):
         return None
-    limits = seat_limits.read(ctx, typed, faults)
-    return None if limits == seat_limits.read(ctx, seat_limits.as_typed(ctx), []) else limits
+    limits = seat_limits.parse_seat_limits(ctx, text, errors)
+    return (
+        None
+        if limits == seat_limits.parse_seat_limits(ctx, seat_limits.format_limits_argument(ctx), [])
+        else limits
+    )
 
 
-def _cards_that_would_change(ctx: CommandContext[UnitOfWork], language: str) -> list[FieldError]:
+def _validate_language_change(ctx: CommandContext[UnitOfWork], language: str) -> list[FieldError]:
     """Return an error if changing the group's language would change the text of a current poll.
 
     A card shows the translation into the group's language, so voters would not be told of that edit.
     """
-    for poll in polls.translated(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD):
+    for poll in polls.list_translated(ctx.tx, ctx.group.id, ctx.now - UNDO_PERIOD):
         if poll.translated.keys() & {language, ctx.group.language}:
             text = Text(
                 "Voters would read another text of {poll}. Change the language when that poll is over.",
-                poll=poll.short,
+                poll=poll.short_id,
             )
             return [FieldError("language", text)]
     return []
 
 
-def _link(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
+def _update_parent_link(ctx: CommandContext[UnitOfWork], command: UpdateGroupSettings) -> Reply:
     """Apply to a parent group, or leave it, by running the command of the subgroups feature."""
-    group, link = ctx.group, subgroups.upward(ctx.tx, ctx.group.id)
-    leaves = normalize_name(command.part_of) in _NONE
+    group, link = ctx.group, subgroups.find_link_or_proposal(ctx.tx, ctx.group.id)
+    leaves = normalize_name(command.part_of) in _NONE_KEYWORDS
     if link is None and (leaves or not command.part_of):
         example = Code(Text('/group set part_of:Council until:"30 june"'))
         raise CommandError(
@@ -174,17 +197,17 @@ def _link(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
         )
     if link is not None and leaves:
         return ctx.invoke_button(make_button(Text("End link"), "family end", group.id, other=link.key))
-    arguments = {"larger": command.part_of or people.get_group(ctx.tx, link.larger_id if link else 0).key}
+    arguments = {"larger": command.part_of or people.get_group(ctx.tx, link.parent_id if link else 0).key}
     if command.until is not None:
         arguments["until"] = f"{command.until:%Y-%m-%dT%H:%M}Z"
     try:
         return ctx.invoke_button(make_button(Text("Send request"), "family join", group.id, **arguments))
     except CommandError as error:  # Drop the field errors, which name parameters of the other command.
-        raise CommandError(error.text, error.why, buttons=error.buttons) from error
+        raise CommandError(error.text, error.code, buttons=error.buttons) from error
 
 
-_NONE: Final = keyword_set("none, nobody, no, nothing, -")
-_LABELS: Final = {
+_NONE_KEYWORDS: Final = keyword_set("none, nobody, no, nothing, -")
+_SETTING_LABELS: Final = {
     "name": Text("Name"),
     "zone": Text("Time zone"),
     "language": Text("Language"),
@@ -194,7 +217,7 @@ _LABELS: Final = {
 }
 
 
-_JOINING: Final = {
+_JOIN_POLICY_LABELS: Final = {
     JoinPolicy.OPEN: Text("everybody in the channel can join"),
     JoinPolicy.APPROVED: Text("a coordinator lets people in"),
     JoinPolicy.EVERYBODY: Text("everybody can join, also on the web"),
@@ -202,102 +225,106 @@ _JOINING: Final = {
 }
 
 
-_SPEAKING: Final = {
+_SPEAKER_ORDER_LABELS: Final = {
     SpeakerOrder.FAIR: Text("fair order"),
-    SpeakerOrder.ASKED: Text("order of asking"),
+    SpeakerOrder.FIRST_COME: Text("order of asking"),
 }
 
 
-def _value(name: str, value: str) -> LazyText:
+def _format_setting(name: str, value: str) -> LazyText:
     match name:
         case "zone":
             return Text("{city}", city=TimezoneCity(value))
         case "language":
-            return verbatim(get_native_name(value))
+            return verbatim_text(get_native_name(value))
         case "joining":
-            return _JOINING[JoinPolicy(value)]
+            return _JOIN_POLICY_LABELS[JoinPolicy(value)]
         case "speakers":
-            return _SPEAKING[SpeakerOrder(value)]
+            return _SPEAKER_ORDER_LABELS[SpeakerOrder(value)]
         case _:
-            return verbatim(value)
+            return verbatim_text(value)
 
 
-def _set(ctx: CommandContext[UnitOfWork], name: str, value: str) -> None:
-    row = groups.get_row(ctx.tx, ctx.group.id)
+def _save_setting(ctx: CommandContext[UnitOfWork], name: str, value: str) -> None:
+    row = groups.get_group_row(ctx.tx, ctx.group.id)
     match name:
         case "name":
-            groups.rename(ctx.tx, row.id, value)
+            groups.rename_group(ctx.tx, row.id, value)
         case "zone":
-            row.zone = value
+            row.timezone = value
         case "language":
             row.language = value
         case "joining":
-            row.joining = JoinPolicy(value)
+            row.join_policy = JoinPolicy(value)
         case "speakers":
-            row.speakers = SpeakerOrder(value)
+            row.speaker_order = SpeakerOrder(value)
         case "about":
-            row.about = value
+            row.description = value
         case "address":
-            row.address = value
+            row.slug = value
         case _:
             raise ValueError(f"unknown setting: {name}")
-    _entry(ctx, name, value)
+    _log_setting_change(ctx, name, value)
 
 
-def _entry(ctx: CommandContext[UnitOfWork], setting: str, value: AuditValue) -> None:
+def _log_setting_change(ctx: CommandContext[UnitOfWork], setting: str, value: AuditValue) -> None:
     facts = {"setting": setting, "value": value}
-    append_entry(ctx.tx, ctx.group.id, "group.set", ctx.now, by=ctx.membership.number, facts=facts)
+    append_entry(ctx.tx, ctx.group.id, "group.set", ctx.now, actor=ctx.membership.number, facts=facts)
 
 
-def _undo(group: Group, changes: Mapping[str, tuple[str, str]]) -> tuple[Button, ...]:
+def _make_revert_buttons(group: Group, changes: Mapping[str, tuple[str, str]]) -> tuple[Button, ...]:
     """Return a button that restores the previous values, unless one was empty or they do not fit a payload."""
     if not changes or any(old == "" for _, old in changes.values()):
         return ()
     previous_values = tuple((name, old) for name, (_, old) in changes.items())
-    return make_inverse_buttons(Set.path, *group.mark, *previous_values)
+    return make_inverse_buttons(UpdateGroupSettings.path, *group.button_payload, *previous_values)
 
 
-def _planned(
-    ctx: CommandContext[UnitOfWork], group: Group, wanted: Sequence[str], faults: list[FieldError]
-) -> Plan | None:
+def _plan_stakeholders(
+    ctx: CommandContext[UnitOfWork], group: Group, wanted: Sequence[str], errors: list[FieldError]
+) -> StakeholderPlan | None:
     """Return the changes to the stakeholder groups, or None if the list is unchanged."""
     current = groups.list_stakeholders(ctx.tx, group.id)
-    is_emptied = ctx.request.given.get("stakeholders") == ""  # The form field was cleared.
+    is_emptied = ctx.request.arguments.get("stakeholders") == ""  # The form field was cleared.
     if (not wanted and not is_emptied) or list(wanted) == [
         stakeholder.name for stakeholder in current if not stakeholder.closed
     ]:
         return None
-    changes = plan(current, wanted, normalize_name, STAKEHOLDER)
-    faults += [FieldError("stakeholders", message) for message in changes.faults]
+    changes = plan_stakeholder_changes(current, wanted, normalize_name, MAX_STAKEHOLDER_LENGTH)
+    errors += [FieldError("stakeholders", message) for message in changes.errors]
     return changes
 
 
-def _rearrange(ctx: CommandContext[UnitOfWork], planned: Plan) -> list[str]:
+def _apply_stakeholder_plan(ctx: CommandContext[UnitOfWork], changes: StakeholderPlan) -> list[str]:
     """Store the changes to the stakeholder groups, and return their new names in order."""
     tx, group = ctx.tx, ctx.group
-    for stakeholder in planned.dropped:
-        groups.change_stakeholder(tx, stakeholder.id, stakeholder.name, len(planned.placed), closed=True)
-    for position, wanted in enumerate(planned.placed):
-        if wanted.old is None:
+    for stakeholder in changes.removed:
+        groups.update_stakeholder(
+            tx, stakeholder.id, stakeholder.name, len(changes.stakeholders), closed=True
+        )
+    for position, wanted in enumerate(changes.stakeholders):
+        if wanted.existing is None:
             groups.add_stakeholder(tx, group.id, wanted.name, position)
         else:
-            groups.change_stakeholder(tx, wanted.old.id, wanted.name, position, closed=False)
-        if wanted.old is not None and wanted.old.name != wanted.name:
-            facts = {"from": wanted.old.name, "to": wanted.name}
-            append_entry(tx, group.id, "group.renamed", ctx.now, by=ctx.membership.number, facts=facts)
-    names = [stakeholder.name for stakeholder in planned.placed]
-    _entry(ctx, "stakeholders", [*names])
+            groups.update_stakeholder(tx, wanted.existing.id, wanted.name, position, closed=False)
+        if wanted.existing is not None and wanted.existing.name != wanted.name:
+            facts = {"from": wanted.existing.name, "to": wanted.name}
+            append_entry(tx, group.id, "group.renamed", ctx.now, actor=ctx.membership.number, facts=facts)
+    names = [stakeholder.name for stakeholder in changes.stakeholders]
+    _log_setting_change(ctx, "stakeholders", [*names])
     return names
 
 
 # The public page
 
 
-NOTICE = timedelta(hours=48)
+PUBLICATION_DELAY = timedelta(hours=48)
 """The time between making a group public and the publication of its first item."""
 
 
-def _address(ctx: CommandContext[UnitOfWork], command: Set, faults: list[FieldError]) -> str:
+def _resolve_page_address(
+    ctx: CommandContext[UnitOfWork], command: UpdateGroupSettings, errors: list[FieldError]
+) -> str:
     """Return the address for the public page: the given one, the current one, or one derived from the name.
 
     Raises:
@@ -305,22 +332,22 @@ def _address(ctx: CommandContext[UnitOfWork], command: Set, faults: list[FieldEr
     """
     group = ctx.group
     if not command.public:
-        return group.address
-    if ctx.request.source is RequestSource.PRESS:
-        raise FormRequired(Set.path, ctx.request.given)
-    wanted = (command.address or group.address or address_of(group.name)).casefold()
-    owner = groups.find_by_channel(ctx.tx, _page(wanted))
-    is_available = is_address(wanted) and (owner is None or owner.id == group.id)
+        return group.slug
+    if ctx.request.source is RequestSource.CLICK:
+        raise FormRequired(UpdateGroupSettings.path, ctx.request.arguments)
+    wanted = (command.address or group.slug or make_page_address(group.name)).casefold()
+    owner = groups.find_by_channel(ctx.tx, _make_page_channel(wanted))
+    is_available = is_valid_page_address(wanted) and (owner is None or owner.id == group.id)
     if not is_available and not command.address:
         return f"group-{group.id}"  # No address was given, so fall back instead of failing.
-    if not is_address(wanted):
-        faults.append(FieldError("address", Text("Use 2 to 40 letters, numbers and hyphens.")))
+    if not is_valid_page_address(wanted):
+        errors.append(FieldError("address", Text("Use 2 to 40 letters, numbers and hyphens.")))
     elif not is_available:
-        faults.append(FieldError("address", Text("Another group has this address. Choose another one.")))
+        errors.append(FieldError("address", Text("Another group has this address. Choose another one.")))
     return wanted
 
 
-def _page(address: str) -> str:
+def _make_page_channel(address: str) -> str:
     """Return the channel address of a group's web page.
 
     A group keeps every page channel that it ever had, so old URLs redirect and no other group can take them.
@@ -328,60 +355,68 @@ def _page(address: str) -> str:
     return str(ChannelRef.for_page(address))
 
 
-def _publish(ctx: CommandContext[UnitOfWork], address: str, *, public: bool) -> LazyText:
+def _update_visibility(ctx: CommandContext[UnitOfWork], address: str, *, public: bool) -> LazyText:
     """Make the group public or private, or change its address, and return the new state for display.
 
     All channels are told of a change in visibility, and publication is delayed so that members can object.
     """
     tx, group, public_from = ctx.tx, ctx.group, ctx.group.public_from
     if public is (public_from is None):
-        public_from = ctx.now + NOTICE if public else None
-        _entry(ctx, "public", "yes" if public else "no")
-        groups.get_row(tx, group.id).public_from = public_from
+        public_from = ctx.now + PUBLICATION_DELAY if public else None
+        _log_setting_change(ctx, "public", "yes" if public else "no")
+        groups.get_group_row(tx, group.id).public_from = public_from
         groups.update_listing(tx, group.id)
         for channel in groups.list_channel_addresses(tx, group.id):
-            outbox.enqueue_message(tx, PUBLIC, group.key, channel, ctx.now)
+            outbox.enqueue_message(tx, VISIBILITY_MESSAGE, group.key, channel, ctx.now)
     if public_from is None:
         return Text("none", context="public page")
-    if address != group.address:
-        _set(ctx, "address", address)
-        groups.add_channel(tx, group.id, _page(address), ctx.now)
+    if address != group.slug:
+        _save_setting(ctx, "address", address)
+        groups.add_channel(tx, group.id, _make_page_channel(address), ctx.now)
     return Text("{address}, from {day}", address=address, day=ShortDay(public_from))
 
 
 # Forms
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_settings_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Prefill the form with the current settings. Making the group public has a form of its own.
 
     Raises:
         CommandError: The public page is to be removed, which needs confirmation.
     """
     group = ctx.group
-    if known.get("public") is False and group.public_from is not None:
+    if arguments.get("public") is False and group.public_from is not None:
         warning = Text(
             "Remove the public page? What others have cited stays hidden, even if you publish again."
         )
-        remove_button = make_button(Text("Remove public page"), Set.path, group.id, public="no")
+        remove_button = make_button(
+            Text("Remove public page"), UpdateGroupSettings.path, group.id, public="no"
+        )
         raise CommandError(warning, ErrorCode.INCOMPLETE, buttons=(remove_button,))
-    if known.get("public"):
-        value = ctx.request.given.get("address") or group.address or address_of(group.name)
+    if arguments.get("public"):
+        value = ctx.request.arguments.get("address") or group.slug or make_page_address(group.name)
         return replace(
             form,
             title=Text("Public page"),
-            submit=Text("Make it public"),
+            submit_label=Text("Make it public"),
             fields=(FormField("address", Text("Address"), required=True, value=value),),
-            question=views.format_public_notice(ctx.now + NOTICE),
+            subtitle=views.format_public_notice(ctx.now + PUBLICATION_DELAY),
         )
     stakeholders = "\n".join(
         stakeholder.name for stakeholder in groups.list_open_stakeholders(ctx.tx, group.id)
     )
-    current = {"name": group.name, "stakeholders": stakeholders, "places": seat_limits.as_typed(ctx)}
+    current = {
+        "name": group.name,
+        "stakeholders": stakeholders,
+        "places": seat_limits.format_limits_argument(ctx),
+    }
     fields = (
         replace(field, value=field.value or current[field.name], required=field.name == "name")
         if field.name in current
-        else filled(field, group.language, group.zone)
+        else prefill_locale_field(field, group.language, group.timezone)
         for field in form.fields
         if stakeholders or field.name != "places"
     )
@@ -390,7 +425,11 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
     if not ctx.tx.capabilities.get(ctx.request.channel).has_pages:
         return form
     description_field = FormField(
-        "about", WHAT_FOR, FieldType.LONG, value=groups.get_row(ctx.tx, group.id).about, most=ABOUT
+        "about",
+        DESCRIPTION_LABEL,
+        FieldType.LONG_TEXT,
+        value=groups.get_group_row(ctx.tx, group.id).description,
+        max_length=MAX_DESCRIPTION_LENGTH,
     )
     by_name = {field.name: field for field in form.fields}
     first = [by_name.pop(name) for name in ("name",) if name in by_name]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.addresses import ChannelRef
 from bot.blocks import Button, ButtonRow, ListItem, make_button
-from bot.framework.buttons import page_link, undo_expired_error
+from bot.framework.buttons import make_page_link, undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.events import GroupClosing
 from bot.i18n import Text
@@ -12,12 +12,12 @@ from bot.models.charters import load_charter
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
 from bot.rendering import phrases
-from bot.rendering.phrases import and_who_facilitates
+from bot.rendering.phrases import append_facilitators
 from commands.general.groups import views
-from commands.general.groups.commands import Close, List, Show
+from commands.general.groups.commands import CloseGroup, ListGroups, ShowGroup
 from commands.general.groups.handlers import web_pages
-from commands.general.groups.notifications import CLOSED
-from commands.general.groups.permissions import may_close
+from commands.general.groups.notifications import GROUP_CLOSED_MESSAGE
+from commands.general.groups.permissions import require_can_close_group
 from storage.audit import append_entry
 from storage.charters import charters
 from storage.engine import outbox
@@ -26,73 +26,79 @@ from storage.members import memberships
 from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
-CARDS = 50
+MAX_REFRESHED_CARDS = 50
 """The number of recent cards per channel that lose their buttons when the group is closed."""
-ON_PAGE = 10
+PAGE_SIZE = 10
 """Public groups per reply or web page."""
 
 
-def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+def show_group(ctx: CommandContext[UnitOfWork], command: ShowGroup) -> Reply:
     """Show a group's description, how it decides and what is open. In the browser, show its home page."""
     tx, group = ctx.tx, ctx.group
     if ctx.is_page:
-        return web_pages.show(ctx)
+        return web_pages.show_group_page(ctx)
     description, voter_count = (
-        groups.get_row(tx, group.id).about,
+        groups.get_group_row(tx, group.id).description,
         voter_rolls.count_eligible_voters(tx, group.id).total(),
     )
     charter = load_charter(charters.get_current(tx, group.id).rules)
-    method_line = and_who_facilitates(
-        views.decides(voter_count, charter), activity.facilitators(tx, group.id)
+    method_line = append_facilitators(
+        views.format_decision_method(voter_count, charter), activity.list_facilitator_names(tx, group.id)
     )
-    open_polls, open_actions, open_requests = activity.of_group(tx, group.id)
-    activity_line = phrases.activity(open_polls, open_actions, 0 if ctx.is_outside else open_requests)
-    return views.group(group, description, (method_line, activity_line), joins=ctx.membership_or_none is None)
+    open_polls, open_actions, open_requests = activity.count_open_items(tx, group.id)
+    activity_line = phrases.format_open_counts(
+        open_polls, open_actions, 0 if ctx.is_outsider else open_requests
+    )
+    return views.render_group(
+        group, description, (method_line, activity_line), can_join=ctx.membership_or_none is None
+    )
 
 
-def show_list(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_groups(ctx: CommandContext[UnitOfWork], command: ListGroups) -> Reply:
     """List the caller's groups and the workspace's public groups. In the browser, list public groups only."""
-    tx, origin, offset = ctx.tx, ctx.request.channel, (command.page - 1) * ON_PAGE
-    next_page = ButtonRow((Button(Text("Next page"), List.path, (("page", str(command.page + 1)),)),))
+    tx, origin, offset = ctx.tx, ctx.request.channel, (command.page - 1) * PAGE_SIZE
+    next_page = ButtonRow((Button(Text("Next page"), ListGroups.path, (("page", str(command.page + 1)),)),))
     if ctx.is_page:
-        listed = groups.on_web(tx, ctx.now, ON_PAGE + 1, offset)
+        listed = groups.list_public_groups(tx, ctx.now, PAGE_SIZE + 1, offset)
         items = (
             ListItem(
-                group.address,
-                page_link(group.name, group.address),
-                views.unchecked(group.about),
+                group.slug,
+                make_page_link(group.name, group.slug),
+                views.format_unverified(group.description),
                 group.public_from,
             )
-            for group in listed[:ON_PAGE]
+            for group in listed[:PAGE_SIZE]
         )
-        return Reply((*items, next_page) if len(listed) > ON_PAGE else tuple(items))
-    own_groups = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
-    public_groups = groups.public_in(
-        tx, str(ChannelRef(origin.platform, origin.space, "")), ON_PAGE + 1, offset
+        return Reply((*items, next_page) if len(listed) > PAGE_SIZE else tuple(items))
+    own_groups = groups.list_for_person(tx, ctx.person_id.id) if ctx.person_id.id is not None else []
+    public_groups = groups.list_public_in_workspace(
+        tx, str(ChannelRef(origin.platform, origin.workspace, "")), PAGE_SIZE + 1, offset
     )
     own_ids = {group.id for group in own_groups}
-    blocks = views.groups(own_groups, [group for group in public_groups[:ON_PAGE] if group.id not in own_ids])
-    return Reply((*blocks, next_page) if len(public_groups) > ON_PAGE else blocks)
+    blocks = views.render_group_list(
+        own_groups, [group for group in public_groups[:PAGE_SIZE] if group.id not in own_ids]
+    )
+    return Reply((*blocks, next_page) if len(public_groups) > PAGE_SIZE else blocks)
 
 
-def close(ctx: CommandContext[UnitOfWork], command: Close) -> Reply:
+def close_group(ctx: CommandContext[UnitOfWork], command: CloseGroup) -> Reply:
     """Close a group permanently. Afterwards the engine allows only read-only commands in it.
 
     Undoing the creation of a group also closes it, without confirmation, as long as nobody else has joined.
     """
     tx, group = ctx.tx, ctx.group
     if ctx.is_undo and memberships.count_members(tx, group.id) > 1:
-        close_button = make_button(Text("Close group"), Close.path, group.id)
+        close_button = make_button(Text("Close group"), CloseGroup.path, group.id)
         raise undo_expired_error(Text("Others have joined."), close_button)
-    may_close(ctx)
+    require_can_close_group(ctx)
     ctx.emit(GroupClosing())
-    groups.get_row(tx, group.id).stage = GroupStatus.CLOSED
+    groups.get_group_row(tx, group.id).status = GroupStatus.CLOSED
     reason = {"reason": (ctx.generate_key(), command.reason)} if command.reason else {}
     entry_number = append_entry(
-        tx, group.id, "group.closed", ctx.now, by=ctx.membership.number, personal=reason
+        tx, group.id, "group.closed", ctx.now, actor=ctx.membership.number, personal=reason
     )
     for channel in groups.list_channel_addresses(tx, group.id):
-        outbox.refresh_newest(tx, channel, CARDS)
+        outbox.refresh_newest_cards(tx, channel, MAX_REFRESHED_CARDS)
         if not ctx.is_undo:
-            outbox.enqueue_message(tx, CLOSED, f"{group.id}/{entry_number}", channel, ctx.now)
-    return Reply.of(views.format_closed_notice(group))
+            outbox.enqueue_message(tx, GROUP_CLOSED_MESSAGE, f"{group.id}/{entry_number}", channel, ctx.now)
+    return Reply.from_text(views.format_closed_notice(group))

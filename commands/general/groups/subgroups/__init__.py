@@ -25,21 +25,39 @@ feature = Feature[UnitOfWork](
     name="family",
     description=Text("a larger group and its parts"),
     commands=(
-        Handler(commands.Show, handlers.show),
-        Handler(commands.Join, handlers.join, customize_form=handlers.window),
-        Handler(commands.Agree, handlers.agree, {"part": permissions.may_agree}),
-        Handler(commands.Extend, handlers.extend, {"part": permissions.may_extend}, undo=handlers.restore),
-        Handler(commands.End, handlers.end, undo=handlers.restore),
+        Handler(commands.ListRelatedGroups, handlers.list_related_groups),
+        Handler(
+            commands.ApplyToParentGroup,
+            handlers.apply_to_parent_group,
+            customize_form=handlers.customize_application_form,
+        ),
+        Handler(
+            commands.ApproveSubgroup,
+            handlers.approve_subgroup,
+            {"part": permissions.require_can_approve_subgroup},
+        ),
+        Handler(
+            commands.ExtendMandate,
+            handlers.extend_mandate,
+            {"part": permissions.require_can_extend_mandate},
+            undo=handlers.undo_link_change,
+        ),
+        Handler(commands.EndGroupLink, handlers.end_group_link, undo=handlers.undo_link_change),
     ),
     jobs=(Job(commands.MANDATE_END_JOB, "family link", jobs.announce_mandate_end),),
     entities=(
-        Lookup("other group", lookup.find_group, lookup.suggest_groups, lambda other: other.unique_name),
-        Lookup("family link", lookup.find_link, lookup.suggest_links, lambda link: link.key),
+        Lookup(
+            "other group",
+            lookup.get_other_group,
+            lookup.suggest_other_groups,
+            lambda other: other.unique_name,
+        ),
+        Lookup("family link", lookup.get_group_link, lookup.suggest_group_links, lambda link: link.key),
     ),
     hooks=(
-        hooks.inbox(notifications.needs, precheck=subgroups.WAITING),
-        hooks.summary_items({SummarySection.SERVING: summaries.on_card}),
-        hooks.group_page(summaries.on_group_page),
+        hooks.inbox(notifications.list_pending_links, precheck=subgroups.INBOX_QUERIES),
+        hooks.summary_items({SummarySection.CURRENT_TURNS: summaries.list_parent_group_lines}),
+        hooks.group_page(summaries.render_related_groups),
     ),
     # These entries are never public, because they name a group that may be private.
     audit={

@@ -7,18 +7,22 @@ from typing import Annotated, Final
 from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu, MenuItem, Modal, Permission
 from bot.framework.params import DateTimeParam, EntityParam, LongTextParam, TextParam
 from bot.i18n import Text
-from storage.groups.subgroups import OtherGroup, ParentLink
+from storage.groups.subgroups import AddressableGroup, ParentLink
 
 # The kinds of jobs. They are stored in the database, so changing one needs a migration.
 MANDATE_END_JOB: Final = "family follow"
 
 
-_UNTIL = DateTimeParam(description=Text("when the mandate ends"), label=Text("Mandate until"), day=True)
-_WHY = LongTextParam(description=Text("why"), label=Text("Why?"), max_length=500)
-_PART = EntityParam("family link", description=Text("which group"), label=Text("Which group?"), bare=True)
+_UNTIL_PARAM = DateTimeParam(
+    description=Text("when the mandate ends"), label=Text("Mandate until"), date_only=True
+)
+_REASON_PARAM = LongTextParam(description=Text("why"), label=Text("Why?"), max_length=500)
+_LINK_PARAM = EntityParam(
+    "family link", description=Text("which group"), label=Text("Which group?"), bare=True
+)
 
 
-class Show(Command):
+class ListRelatedGroups(Command):
     path = "family"
     aliases = ("family show", "family list")
     description = Text("Show the larger group and the parts")
@@ -29,7 +33,7 @@ class Show(Command):
     entry_points = (MenuItem(Menu.MANAGE), Modal())
 
 
-class Join(Command):
+class ApplyToParentGroup(Command):
     path = "family join"
     description = Text("Become part of a larger group")
     title = Text("Become part of a group")
@@ -38,7 +42,7 @@ class Join(Command):
     form = FormSpec(Text("Send request"), ("until",))
 
     larger: Annotated[
-        OtherGroup,
+        AddressableGroup,
         EntityParam(
             "other group",
             description=Text("the larger group"),
@@ -47,21 +51,21 @@ class Join(Command):
             bare=True,
         ),
     ]
-    until: Annotated[datetime | None, replace(_UNTIL, needs_name=True)] = None
+    until: Annotated[datetime | None, replace(_UNTIL_PARAM, needs_name=True)] = None
 
 
-class Agree(Command):
+class ApproveSubgroup(Command):
     path = "family accept"
     aliases = ("family agree",)
     description = Text("Agree that a group becomes your part")
     permission = Permission.COORDINATOR
     example = Text('/family agree "Drafting team"')
 
-    part: Annotated[ParentLink, _PART]
+    part: Annotated[ParentLink, _LINK_PARAM]
     seen: Annotated[str, TextParam(description=Text("which text you have read"), hidden=True)] = ""
 
 
-class Extend(Command):
+class ExtendMandate(Command):
     path = "family extend"
     description = Text("Change when a part's mandate ends")
     title = Text("Extend mandate")
@@ -69,12 +73,12 @@ class Extend(Command):
     example = Text('/family extend "Drafting team" until:"31 december" reason:"Comments came late"')
     form = FormSpec(Text("Save"))
 
-    part: Annotated[ParentLink, _PART]
-    until: Annotated[datetime, _UNTIL]
-    reason: Annotated[str, _WHY]
+    part: Annotated[ParentLink, _LINK_PARAM]
+    until: Annotated[datetime, _UNTIL_PARAM]
+    reason: Annotated[str, _REASON_PARAM]
 
 
-class End(Command):
+class EndGroupLink(Command):
     path = "family end"
     aliases = ("family leave", "family decline")
     description = Text("End the link with another group")
@@ -83,4 +87,4 @@ class End(Command):
     example = "/family end Council"
     confirm = Confirm(when=ConfirmWhen.BATCH)
 
-    other: Annotated[ParentLink, _PART]
+    other: Annotated[ParentLink, _LINK_PARAM]

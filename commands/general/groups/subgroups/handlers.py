@@ -1,127 +1,127 @@
 """Linking a subgroup to a parent group once both agree, and managing its mandate."""
 
 from __future__ import annotations
+
 from collections.abc import Mapping
 from dataclasses import replace
-from datetime import datetime
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
-from bot.blocks import Block
-from bot.blocks import ButtonRow
-from bot.blocks import Heading
-from bot.blocks import Paragraph
-from bot.blocks import make_button
-from bot.errors import CommandError
-from bot.errors import permission_denied
-from bot.errors import require_change
+
+from bot.blocks import Block, ButtonRow, Heading, Paragraph, make_button
+from bot.errors import CommandError, permission_denied, require_change
 from bot.framework.context import CommandContext
-from bot.framework.undo import make_undo_buttons
-from bot.framework.undo import undo_conflict_error
-from bot.i18n import ShortDay
-from bot.i18n import Text
+from bot.framework.undo import make_undo_buttons, undo_conflict_error
+from bot.i18n import ShortDay, Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
-from bot.models.interactions import FieldType
-from bot.models.interactions import Form
-from bot.models.interactions import Reply
+from bot.models.interactions import FieldType, Form, Reply
 from bot.parse.due_dates import resolve_due_date
 from commands.general.groups.subgroups import views
-from commands.general.groups.subgroups.commands import MANDATE_END_JOB
-from commands.general.groups.subgroups.commands import Agree
-from commands.general.groups.subgroups.commands import End
-from commands.general.groups.subgroups.commands import Extend
-from commands.general.groups.subgroups.commands import Join
-from commands.general.groups.subgroups.commands import Show
+from commands.general.groups.subgroups.commands import (
+    MANDATE_END_JOB,
+    ApplyToParentGroup,
+    ApproveSubgroup,
+    EndGroupLink,
+    ExtendMandate,
+    ListRelatedGroups,
+)
+from commands.general.groups.subgroups.notifications import MANDATE_WARNING, notify_coordinators
+from commands.general.groups.subgroups.permissions import (
+    require_can_approve_subgroup,
+    require_can_extend_mandate,
+)
 from storage import audit
 from storage.digests import pinned_card
 from storage.engine import outbox
 from storage.groups import subgroups
-from storage.groups.subgroups import LinkBase
-from storage.groups.subgroups import ParentLink
-from storage.groups.subgroups import ParentLinkStatus
+from storage.groups.subgroups import ParentLink, ParentLinkBase, ParentLinkStatus
 from storage.members import memberships
 from storage.session import UnitOfWork
-from commands.general.groups.subgroups.notifications import MANDATE_WARNING
-from commands.general.groups.subgroups.notifications import notify_group
-from commands.general.groups.subgroups.permissions import may_agree
-from commands.general.groups.subgroups.permissions import may_extend
 
 PROPOSAL_COOLDOWN = timedelta(days=30)
 """How long an unrelated group must wait before it applies to the same parent again."""
 WEEK = timedelta(days=7)
-MOST_PARTS = 24
+MAX_SUBGROUPS = 24
 """Subgroups of one group. Together with the parent, they fit into a menu."""
-MOST_PROPOSED = 5
+MAX_APPLICATIONS_PER_WEEK = 5
 """Applications that a group can receive in a week before unrelated groups are turned away."""
 
 
-def join(ctx: CommandContext[UnitOfWork], command: Join) -> Reply:
+def apply_to_parent_group(ctx: CommandContext[UnitOfWork], command: ApplyToParentGroup) -> Reply:
     """Apply to become a subgroup, optionally with an end date for the mandate.
 
     The date can be changed until the parent approves. An unrelated group can apply once a month, because
     each application adds an entry to the parent's audit log.
     """
     tx, group, parent = ctx.tx, ctx.group, command.larger.group
-    current_link = subgroups.upward(tx, group.id)
+    current_link = subgroups.find_link_or_proposal(tx, group.id)
     if (
         current_link is not None
         and current_link.state == ParentLinkStatus.AGREED
-        and current_link.larger_id == parent.id
+        and current_link.parent_id == parent.id
     ):
         text = Text(
             "Your group is part of {group} already. Only that group can change the mandate.",
             group=parent.name,
         )
         raise permission_denied(text)
-    if current_link is not None and current_link.larger_id != parent.id:
+    if current_link is not None and current_link.parent_id != parent.id:
         text = Text(
-            "{said} A group is part of one other group at most.", said=views.stands(current_link, ctx.now)
+            "{said} A group is part of one other group at most.",
+            said=views.format_link_status(current_link, ctx.now),
         )
-        raise CommandError(text, buttons=views.buttons(current_link, group.id))
-    _must_not_circle(tx, group.id, parent.id)
+        raise CommandError(text, buttons=views.make_link_buttons(current_link, group.id))
+    _require_no_cycle(tx, group.id, parent.id)
     if not command.larger.is_close:
-        earlier = subgroups.between(tx, group.id, parent.id)
+        earlier = subgroups.find_link(tx, group.id, parent.id)
         if earlier is not None and (retry_at := earlier.changed_at + PROPOSAL_COOLDOWN) > ctx.now:
             raise CommandError(
                 Text("You can ask {group} again from {day}.", group=parent.name, day=ShortDay(retry_at))
             )
-        if subgroups.proposed_since(tx, parent.id, ctx.now - WEEK) >= MOST_PROPOSED:
+        if subgroups.count_recent_proposals(tx, parent.id, ctx.now - WEEK) >= MAX_APPLICATIONS_PER_WEEK:
             text = Text(
                 "Many new groups have asked {group} this week. Try again next week, or join it first.",
                 group=parent.name,
             )
             raise CommandError(text)
-    until = resolve_due_date(ctx, "until", command.until, parent.zone) if command.until else None
-    link = _announce(ctx, subgroups.propose(tx, group.id, parent.id, until, ctx.now), "family.proposed")
+    until = resolve_due_date(ctx, "until", command.until, parent.timezone) if command.until else None
+    link = _publish_link_change(
+        ctx, subgroups.propose_link(tx, group.id, parent.id, until, ctx.now), "family.proposed"
+    )
     coordinates_parent = any(
-        coordinator.person_id == ctx.person.id for coordinator in memberships.list_coordinators(tx, parent.id)
+        coordinator.person_id == ctx.person_id.id
+        for coordinator in memberships.list_coordinators(tx, parent.id)
     )
     buttons = (
-        *(views.buttons(link, parent.id)[:1] if coordinates_parent else ()),
-        *views.buttons(link, group.id),
+        *(views.make_link_buttons(link, parent.id)[:1] if coordinates_parent else ()),
+        *views.make_link_buttons(link, group.id),
     )
     notice = Paragraph(
         Text("A coordinator there has to agree. Then its other parts see your name and can ask you.")
     )
-    return Reply((Paragraph(views.stands(link, ctx.now)), notice, ButtonRow(buttons)))
+    return Reply((Paragraph(views.format_link_status(link, ctx.now)), notice, ButtonRow(buttons)))
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_application_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Make the parent group a text field, because public groups are not offered in a menu."""
     return form.map_fields(
-        lambda field: replace(field, input=FieldType.TEXT, most=200) if field.name == "larger" else field
+        lambda field: (
+            replace(field, field_type=FieldType.TEXT, max_length=200) if field.name == "larger" else field
+        )
     )
 
 
-def _must_not_circle(tx: UnitOfWork, part_id: int, larger_id: int) -> None:
-    ancestor_link = subgroups.find_parent_link(tx, larger_id)
+def _require_no_cycle(tx: UnitOfWork, subgroup_id: int, parent_id: int) -> None:
+    ancestor_link = subgroups.find_parent_link(tx, parent_id)
     while ancestor_link is not None:
-        if ancestor_link.larger_id == part_id:
+        if ancestor_link.parent_id == subgroup_id:
             raise CommandError(Text("A group cannot be part of one of its own parts."))
-        ancestor_link = subgroups.find_parent_link(tx, ancestor_link.larger_id)
+        ancestor_link = subgroups.find_parent_link(tx, ancestor_link.parent_id)
 
 
-def agree(ctx: CommandContext[UnitOfWork], command: Agree) -> Reply:
+def approve_subgroup(ctx: CommandContext[UnitOfWork], command: ApproveSubgroup) -> Reply:
     """Approve a group's application to become a subgroup.
 
     Raises:
@@ -129,116 +129,134 @@ def agree(ctx: CommandContext[UnitOfWork], command: Agree) -> Reply:
             or the link would form a cycle.
     """
     link = command.part
-    may_agree(ctx, link)
-    if command.seen not in ("", views.version(link)):
-        text = Text("The date has changed. {said}", said=views.stands(link, ctx.now))
-        raise CommandError(text, buttons=views.buttons(link, ctx.group.id))
-    _must_have_room(ctx.tx, link)
-    row = subgroups.to_change(ctx.tx, link, ctx.group.id, ctx.now)
+    require_can_approve_subgroup(ctx, link)
+    if command.seen not in ("", views.make_proposal_version(link)):
+        text = Text("The date has changed. {said}", said=views.format_link_status(link, ctx.now))
+        raise CommandError(text, buttons=views.make_link_buttons(link, ctx.group.id))
+    _require_can_link(ctx.tx, link)
+    row = subgroups.edit_link(ctx.tx, link, ctx.group.id, ctx.now)
     row.state = ParentLinkStatus.AGREED
-    link = _announce(ctx, row, "family.agreed")
-    return Reply((Paragraph(views.stands(link, ctx.now)), ButtonRow(views.buttons(link, ctx.group.id))))
+    link = _publish_link_change(ctx, row, "family.agreed")
+    return Reply(
+        (
+            Paragraph(views.format_link_status(link, ctx.now)),
+            ButtonRow(views.make_link_buttons(link, ctx.group.id)),
+        )
+    )
 
 
-def _must_have_room(tx: UnitOfWork, link: ParentLink) -> None:
-    _must_not_circle(tx, link.group_id, link.larger_id)
+def _require_can_link(tx: UnitOfWork, link: ParentLink) -> None:
+    _require_no_cycle(tx, link.group_id, link.parent_id)
     if (
-        sum(other.state == ParentLinkStatus.AGREED for other in subgroups.parts(tx, link.larger_id))
-        >= MOST_PARTS
+        sum(
+            other.state == ParentLinkStatus.AGREED
+            for other in subgroups.list_subgroup_links(tx, link.parent_id)
+        )
+        >= MAX_SUBGROUPS
     ):
-        raise CommandError(Text("A group has {most} parts at most. End a link first.", most=MOST_PARTS))
+        raise CommandError(Text("A group has {most} parts at most. End a link first.", most=MAX_SUBGROUPS))
 
 
-def extend(ctx: CommandContext[UnitOfWork], command: Extend) -> Reply:
+def extend_mandate(ctx: CommandContext[UnitOfWork], command: ExtendMandate) -> Reply:
     """Change the end of a subgroup's mandate, with a reason that both groups see, as W3C does for charters."""
-    may_extend(ctx, command.part)
-    until = resolve_due_date(ctx, "until", command.until, ctx.group.zone)
-    require_change(command.part.until, until, views.stands(command.part, ctx.now))
-    row = subgroups.to_change(ctx.tx, command.part, ctx.group.id, ctx.now)
-    row.until, row.reason = until, command.reason
-    return _reply_with_undo(ctx, Extend, command.part, _announce(ctx, row, "family.extended"))
+    require_can_extend_mandate(ctx, command.part)
+    until = resolve_due_date(ctx, "until", command.until, ctx.group.timezone)
+    require_change(command.part.ends_at, until, views.format_link_status(command.part, ctx.now))
+    row = subgroups.edit_link(ctx.tx, command.part, ctx.group.id, ctx.now)
+    row.ends_at, row.reason = until, command.reason
+    return _reply_with_undo(
+        ctx, ExtendMandate, command.part, _publish_link_change(ctx, row, "family.extended")
+    )
 
 
-def end(ctx: CommandContext[UnitOfWork], command: End) -> Reply:
+def end_group_link(ctx: CommandContext[UnitOfWork], command: EndGroupLink) -> Reply:
     """End, decline or withdraw a link, from either side. Open liaison requests are not affected."""
-    row = subgroups.to_change(ctx.tx, command.other, ctx.group.id, ctx.now)
+    row = subgroups.edit_link(ctx.tx, command.other, ctx.group.id, ctx.now)
     row.state = ParentLinkStatus.ENDED
-    return _reply_with_undo(ctx, End, command.other, _announce(ctx, row, "family.ended"))
+    return _reply_with_undo(ctx, EndGroupLink, command.other, _publish_link_change(ctx, row, "family.ended"))
 
 
 def _reply_with_undo(
-    ctx: CommandContext[UnitOfWork], command: type[Extend | End], before: ParentLink, after: ParentLink
+    ctx: CommandContext[UnitOfWork],
+    command: type[ExtendMandate | EndGroupLink],
+    before: ParentLink,
+    after: ParentLink,
 ) -> Reply:
     previous = before.model_dump(include={"group_id", "parent_id", "state", "ends_at", "reason"})
     return Reply(
         (
-            Paragraph(views.stands(after, ctx.now)),
+            Paragraph(views.format_link_status(after, ctx.now)),
             ButtonRow(make_undo_buttons(ctx, command, was=previous, at=ctx.now)),
         )
     )
 
 
-def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def undo_link_change(ctx: CommandContext[UnitOfWork], undo_state: Mapping[str, Any]) -> Reply:
     """Restore a link to its state before it was extended or ended.
 
     Raises:
         CommandError: The link has changed since, or an ended link can no longer be established.
     """
-    previous, tx = before["was"], ctx.tx
+    previous, tx = undo_state["was"], ctx.tx
     link, current_link = (
-        subgroups.between(tx, previous["group_id"], previous["parent_id"]),
-        subgroups.upward(tx, previous["group_id"]),
+        subgroups.find_link(tx, previous["group_id"], previous["parent_id"]),
+        subgroups.find_link_or_proposal(tx, previous["group_id"]),
     )
     if link is None or (link.changed_by, link.changed_at) != (
         ctx.group.id,
-        datetime.fromisoformat(before["at"]),
+        datetime.fromisoformat(undo_state["at"]),
     ):
         raise undo_conflict_error()
     if link.state == ParentLinkStatus.ENDED:
         if current_link is not None:
             raise undo_conflict_error()
-        _must_have_room(tx, link)
-    row = subgroups.to_change(tx, link, ctx.group.id, ctx.now)
+        _require_can_link(tx, link)
+    row = subgroups.edit_link(tx, link, ctx.group.id, ctx.now)
     row.state, row.reason = ParentLinkStatus(previous["state"]), previous["reason"]
-    row.until = datetime.fromisoformat(previous["ends_at"]) if previous["ends_at"] else None
-    return Reply.of(views.stands(_announce(ctx, row, "family.undone"), ctx.now))
+    row.ends_at = datetime.fromisoformat(previous["ends_at"]) if previous["ends_at"] else None
+    return Reply.from_text(views.format_link_status(_publish_link_change(ctx, row, "family.undone"), ctx.now))
 
 
-def _announce(ctx: CommandContext[UnitOfWork], new: LinkBase, entry: str) -> ParentLink:
+def _publish_link_change(ctx: CommandContext[UnitOfWork], row: ParentLinkBase, audit_kind: str) -> ParentLink:
     """Log a changed link in both groups, notify the other group's coordinators, and reschedule its jobs."""
     tx, group_id = ctx.tx, ctx.group.id
-    link = subgroups.between(tx, new.group_id, new.larger_id)
+    link = subgroups.find_link(tx, row.group_id, row.parent_id)
     assert link is not None, "it was just written"
-    facts: dict[str, AuditValue] = {"part": link.part, "larger": link.larger}
-    if link.until is not None:
-        facts["until"] = audit_chain.format_timestamp(link.until)
-    if entry == "family.extended":
+    facts: dict[str, AuditValue] = {"part": link.subgroup_name, "larger": link.parent_name}
+    if link.ends_at is not None:
+        facts["until"] = audit_chain.format_timestamp(link.ends_at)
+    if audit_kind == "family.extended":
         facts["reason"] = link.reason
-    audit.append_entry(tx, group_id, entry, ctx.now, by=ctx.membership.number, facts=facts)
+    audit.append_entry(tx, group_id, audit_kind, ctx.now, actor=ctx.membership.number, facts=facts)
     audit.append_entry(
-        tx, link.other(group_id), entry, ctx.now, by=None, facts={**facts, audit.BY_OTHER_GROUP: "yes"}
+        tx,
+        link.get_other_id(group_id),
+        audit_kind,
+        ctx.now,
+        actor=None,
+        facts={**facts, audit.BY_OTHER_GROUP: "yes"},
     )
-    notify_group(ctx, link.other(group_id))
-    pinned_card.refresh(tx, link.group_id)
+    notify_coordinators(ctx, link.get_other_id(group_id))
+    pinned_card.refresh_pinned_card(tx, link.group_id)
     outbox.cancel_jobs(tx, MANDATE_END_JOB, link.key)
-    if link.state == ParentLinkStatus.AGREED and link.until is not None:
-        for due_at in (link.until - MANDATE_WARNING, link.until):
+    if link.state == ParentLinkStatus.AGREED and link.ends_at is not None:
+        for due_at in (link.ends_at - MANDATE_WARNING, link.ends_at):
             if due_at > ctx.now:
                 outbox.schedule_job(tx, MANDATE_END_JOB, link.key, due_at)
     return link
 
 
-def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+def list_related_groups(ctx: CommandContext[UnitOfWork], command: ListRelatedGroups) -> Reply:
     """List the group's parent and subgroups, including pending applications."""
     group_id, blocks = ctx.group.id, list[Block]()
-    links = subgroups.of_group(ctx.tx, group_id, ctx.now)
+    links = subgroups.list_links(ctx.tx, group_id, ctx.now)
     for link in links:
-        blocks.append(Paragraph(views.stands(link, ctx.now)))
+        blocks.append(Paragraph(views.format_link_status(link, ctx.now)))
         if ctx.is_coordinator:
-            blocks.append(ButtonRow(views.buttons(link, group_id)))
+            blocks.append(ButtonRow(views.make_link_buttons(link, group_id)))
     if not links:
         blocks.append(Paragraph(Text("This group is not part of another one, and has no parts.")))
     buttons = [make_button(Text("Show requests"), "request list", group_id)]
     if ctx.is_coordinator and all(link.group_id != group_id for link in links):
-        buttons.append(make_button(Text("Become part of a group"), Join.path, group_id))
+        buttons.append(make_button(Text("Become part of a group"), ApplyToParentGroup.path, group_id))
     return Reply((Heading(Text("Larger group and parts")), *blocks, ButtonRow(tuple(buttons))))

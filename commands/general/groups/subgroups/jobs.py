@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.framework.context import CommandContext
-from commands.general.groups.subgroups.notifications import notify_group
+from commands.general.groups.subgroups.notifications import notify_coordinators
 from storage.digests import pinned_card
 from storage.groups.subgroups import ParentLink
 from storage.session import UnitOfWork
@@ -11,6 +11,6 @@ from storage.session import UnitOfWork
 
 def announce_mandate_end(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
     """Tell both groups that a subgroup's mandate ends in a month, or has ended."""
-    for group_id in (link.larger_id, link.group_id):
-        notify_group(ctx, group_id)
-    pinned_card.refresh(ctx.tx, link.group_id)
+    for group_id in (link.parent_id, link.group_id):
+        notify_coordinators(ctx, group_id)
+    pinned_card.refresh_pinned_card(ctx.tx, link.group_id)

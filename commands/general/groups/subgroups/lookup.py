@@ -9,46 +9,49 @@ from bot.addresses import ChannelRef
 from bot.errors import CommandError, ErrorCode, not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
-from bot.i18n import Code, Text, join_or, verbatim
+from bot.i18n import Code, Text, join_or, verbatim_text
 from bot.models.interactions import Suggestion, SystemActor
 from bot.models.members import Group, GroupStatus
 from storage import liaisons
 from storage.db.normalize import filter_matches, normalize_name
 from storage.groups import groups, subgroups
-from storage.groups.subgroups import OtherGroup, ParentLink
+from storage.groups.subgroups import AddressableGroup, ParentLink
 from storage.members import people
 from storage.session import UnitOfWork
 
-SUGGESTED = 25
-_ADDRESS = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
+MAX_SUGGESTIONS = 25
+_PAGE_URL = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
 
 
-def _known(ctx: CommandContext[UnitOfWork]) -> list[OtherGroup]:
+def _list_known_groups(ctx: CommandContext[UnitOfWork]) -> list[AddressableGroup]:
     """List related groups, the caller's other groups, and groups with which liaison requests were exchanged."""
     tx, group_id = ctx.tx, ctx.group.id
-    own_groups = groups.list_for_person(tx, ctx.person.id) if ctx.person.id is not None else []
+    own_groups = groups.list_for_person(tx, ctx.person_id.id) if ctx.person_id.id is not None else []
     joined = (
         people.get_group(tx, own_group.id)
         for own_group in own_groups
-        if own_group.is_present and own_group.stage is not GroupStatus.CLOSED
+        if own_group.is_active and own_group.status is not GroupStatus.CLOSED
     )
     related = {
         group.id: group
         for group in (*subgroups.list_related_groups(tx, group_id), *joined)
         if group.id != group_id
     }
-    partners = [group for group in liaisons.partners(tx, group_id) if group.id not in related]
+    partners = [group for group in liaisons.list_partner_groups(tx, group_id) if group.id not in related]
     known = [*related.values(), *partners]
     names = [normalize_name(group.name) for group in known]
     return [
-        OtherGroup(
-            group, group.name if names.count(name) == 1 else _unique(ctx, group), group.id in related, True
+        AddressableGroup(
+            group,
+            group.name if names.count(name) == 1 else _format_unique_reference(ctx, group),
+            group.id in related,
+            True,
         )
         for group, name in zip(known, names, strict=True)
     ]
 
 
-def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> OtherGroup:
+def get_other_group(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> AddressableGroup:
     """Return another group by its name, its key or the address of its page.
 
     Known groups take precedence over public ones, so nobody can divert their requests by taking their name.
@@ -56,73 +59,76 @@ def find_group(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Oth
     Raises:
         CommandError: No visible group matches, or several do.
     """
-    tx, name = ctx.tx, normalize_name(typed)
-    page = _ADDRESS.fullmatch(typed.strip().casefold())
+    tx, name = ctx.tx, normalize_name(text)
+    page = _PAGE_URL.fullmatch(text.strip().casefold())
     page_owner = groups.find_by_channel(tx, str(ChannelRef.for_page(page[1]))) if page else None
-    known = _known(ctx) if ctx.membership_or_none else []
+    known = _list_known_groups(ctx) if ctx.membership_or_none else []
     matches = [
-        other for other in known if name == normalize_name(other.group.name) or typed == other.group.key
+        other for other in known if name == normalize_name(other.group.name) or text == other.group.key
     ]
     if not matches:
         candidates = {
-            group.id: group for group in (*groups.called(tx, typed), *([page_owner] if page_owner else []))
+            group.id: group
+            for group in (*groups.list_by_name_or_key(tx, text), *([page_owner] if page_owner else []))
         }
         by_id = {other.group.id: other for other in known}
         matches = [
-            by_id.get(group.id) or OtherGroup(group, _unique(ctx, group), False, False)
+            by_id.get(group.id) or AddressableGroup(group, _format_unique_reference(ctx, group), False, False)
             for group in candidates.values()
             if group.id != ctx.group.id and _is_public(ctx, group)
         ]
     if len(matches) > 1:
-        alternatives = join_or(*(Code(other.typed) for other in matches[:5]))
-        message = Text("Several groups are called “{name}”. Write {which}.", name=typed, which=alternatives)
+        alternatives = join_or(*(Code(other.unique_name) for other in matches[:5]))
+        message = Text("Several groups are called “{name}”. Write {which}.", name=text, which=alternatives)
         raise CommandError(message, ErrorCode.MALFORMED)
     if matches:
         return matches[0]
     if name == normalize_name(ctx.group.name):
         raise not_found(Text("This is your own group. Name another one."))
     message = Text(
-        "I find no group “{name}”. To find a group without a public page, you must be in it.", name=typed
+        "I find no group “{name}”. To find a group without a public page, you must be in it.", name=text
     )
     raise not_found(message)
 
 
-def _unique(ctx: CommandContext[UnitOfWork], group: Group) -> str:
-    return f"/{group.address}" if _is_public(ctx, group) else group.key
+def _format_unique_reference(ctx: CommandContext[UnitOfWork], group: Group) -> str:
+    return f"/{group.slug}" if _is_public(ctx, group) else group.key
 
 
 def _is_public(ctx: CommandContext[UnitOfWork], group: Group) -> bool:
-    return group.was_public(ctx.now) and group.stage is not GroupStatus.CLOSED
+    return group.was_public(ctx.now) and group.status is not GroupStatus.CLOSED
 
 
-def suggest_groups(
-    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+def suggest_other_groups(
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest the known groups whose name matches the text."""
-    known = _known(ctx) if ctx.membership_or_none else []
-    matches = filter_matches(known, typed, suits, lambda other: other.group.name)
-    return [Suggestion(other.typed, verbatim(other.group.name)) for other in matches[:SUGGESTED]]
+    known = _list_known_groups(ctx) if ctx.membership_or_none else []
+    matches = filter_matches(known, text, is_suitable, lambda other: other.group.name)
+    return [
+        Suggestion(other.unique_name, verbatim_text(other.group.name)) for other in matches[:MAX_SUGGESTIONS]
+    ]
 
 
-def _links(ctx: CommandContext[UnitOfWork]) -> list[ParentLink]:
-    return subgroups.of_group(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else []
+def _list_links(ctx: CommandContext[UnitOfWork]) -> list[ParentLink]:
+    return subgroups.list_links(ctx.tx, ctx.group.id, ctx.now) if ctx.membership_or_none else []
 
 
-def find_link(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> ParentLink:
+def get_group_link(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> ParentLink:
     """Return a link by the other group's name, or by its key for buttons and jobs.
 
     Raises:
         CommandError: No link matches, or several do.
     """
-    if ctx.request.actor is SystemActor.CLOCK:
-        subgroup_id, parent_id = map(int, typed.split("/"))
-        matches = [*filter(None, [subgroups.between(ctx.tx, subgroup_id, parent_id)])]
+    if ctx.request.actor is SystemActor.SCHEDULER:
+        subgroup_id, parent_id = map(int, text.split("/"))
+        matches = [*filter(None, [subgroups.find_link(ctx.tx, subgroup_id, parent_id)])]
     else:
         group_id = ctx.group.id
         matches = [
             link
-            for link in _links(ctx)
-            if typed == link.key or normalize_name(typed) == normalize_name(link.name_for(group_id))
+            for link in _list_links(ctx)
+            if text == link.key or normalize_name(text) == normalize_name(link.get_other_name(group_id))
         ]
     if len(matches) > 1:
         raise not_found(
@@ -133,9 +139,14 @@ def find_link(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Pare
     return matches[0]
 
 
-def suggest_links(
-    ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter
+def suggest_group_links(
+    ctx: CommandContext[UnitOfWork], text: str, is_suitable: SuggestionFilter
 ) -> Sequence[Suggestion]:
     """Suggest the links whose other group's name matches the text."""
-    matches = filter_matches(_links(ctx), typed, suits, lambda link: link.name_for(ctx.group.id))
-    return [Suggestion(link.key, verbatim(link.name_for(ctx.group.id))) for link in matches[:SUGGESTED]]
+    matches = filter_matches(
+        _list_links(ctx), text, is_suitable, lambda link: link.get_other_name(ctx.group.id)
+    )
+    return [
+        Suggestion(link.key, verbatim_text(link.get_other_name(ctx.group.id)))
+        for link in matches[:MAX_SUGGESTIONS]
+    ]

@@ -11,7 +11,7 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Text
 from bot.rendering.phrases import with_group_name
 from commands.general.groups.subgroups import views
-from commands.general.groups.subgroups.commands import Show
+from commands.general.groups.subgroups.commands import ListRelatedGroups
 from storage.account import delivery_log
 from storage.groups import groups, subgroups
 from storage.groups.subgroups import ParentLinkStatus
@@ -24,20 +24,20 @@ NEWS_PERIOD = timedelta(days=4)
 """How long a change of a link, or the end of a mandate, stays in the inbox."""
 
 
-def notify_group(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
+def notify_coordinators(ctx: CommandContext[UnitOfWork], group_id: int) -> None:
     """Wake the notification planner of each coordinator of a group."""
     for coordinator in memberships.list_coordinators(ctx.tx, group_id):
-        delivery_log.wake(ctx.tx, coordinator.person_id, ctx.now)
+        delivery_log.wake_planner(ctx.tx, coordinator.person_id, ctx.now)
 
 
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_pending_links(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield a coordinator's inbox items: applications, ending mandates and recent changes by the other group."""
     tx, now = ctx.tx, ctx.now
-    for group in groups.list_for_person(tx, ctx.person.id or 0):
-        for link in subgroups.of_group(tx, group.id, now - NEWS_PERIOD) if group.coordinates else ():
+    for group in groups.list_for_person(tx, ctx.person_id.id or 0):
+        for link in subgroups.list_links(tx, group.id, now - NEWS_PERIOD) if group.is_coordinator else ():
             is_parent, until = (
-                link.larger_id == group.id,
-                link.until if link.state == ParentLinkStatus.AGREED else None,
+                link.parent_id == group.id,
+                link.ends_at if link.state == ParentLinkStatus.AGREED else None,
             )
             needs_decision = is_parent and (
                 link.state == ParentLinkStatus.PROPOSED
@@ -46,10 +46,11 @@ def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             is_news = link.changed_by != group.id and link.changed_at > now - NEWS_PERIOD
             if needs_decision or is_news or (until is not None and until <= now < until + NEWS_PERIOD):
                 text = with_group_name(
-                    groups.get_other_group_name(tx, ctx.group_or_none, group.id), views.stands(link, now)
+                    groups.get_other_group_name(tx, ctx.group_or_none, group.id),
+                    views.format_link_status(link, now),
                 )
-                details_button = make_button(Text("Details"), Show.path, group.id)
-                buttons = views.buttons(link, group.id) if needs_decision else (details_button,)
+                details_button = make_button(Text("Details"), ListRelatedGroups.path, group.id)
+                buttons = views.make_link_buttons(link, group.id) if needs_decision else (details_button,)
                 yield InboxItem(
                     text,
                     buttons,

@@ -10,19 +10,21 @@ from storage.groups.subgroups import ParentLink, ParentLinkStatus
 from storage.session import UnitOfWork
 
 
-def may_agree(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
+def require_can_approve_subgroup(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
     """Check that the link is not approved yet and that the current group is the parent."""
     if link.state == ParentLinkStatus.AGREED:
-        raise CommandError(views.stands(link, ctx.now))
-    if link.larger_id != ctx.group.id:
-        raise permission_denied(Text("Only {group} can agree to this.", group=link.larger))
+        raise CommandError(views.format_link_status(link, ctx.now))
+    if link.parent_id != ctx.group.id:
+        raise permission_denied(Text("Only {group} can agree to this.", group=link.parent_name))
 
 
-def may_extend(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
+def require_can_extend_mandate(ctx: CommandContext[UnitOfWork], link: ParentLink) -> None:
     """Check that the current group is the parent and that the link is approved."""
-    if link.larger_id != ctx.group.id:
+    if link.parent_id != ctx.group.id:
         raise permission_denied(
-            Text("Only {group} can change the mandate. Send it a request.", group=link.larger)
+            Text("Only {group} can change the mandate. Send it a request.", group=link.parent_name)
         )
     if link.state != ParentLinkStatus.AGREED:
-        raise CommandError(views.stands(link, ctx.now), buttons=views.buttons(link, ctx.group.id))
+        raise CommandError(
+            views.format_link_status(link, ctx.now), buttons=views.make_link_buttons(link, ctx.group.id)
+        )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from bot.blocks import Block, Heading, Paragraph
-from bot.framework.buttons import page_link
+from bot.framework.buttons import make_page_link
 from bot.framework.context import CommandContext
 from bot.framework.summaries import SummaryContext, SummaryItem
 from bot.i18n import LazyText, Text
@@ -16,26 +16,26 @@ from storage.members import people
 from storage.session import UnitOfWork
 
 
-def on_group_page(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def render_related_groups(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Render the approved links to the parent group and subgroups for the group page.
 
     Non-members see neither the name of a private group nor the reasons that it gave.
     """
     tx, group_id, lines = ctx.tx, ctx.group.id, list[LazyText]()
-    for link in subgroups.of_group(tx, group_id, ctx.now):
-        other = people.get_group(tx, link.other(group_id))
+    for link in subgroups.list_links(tx, group_id, ctx.now):
+        other = people.get_group(tx, link.get_other_id(group_id))
         is_public = other.was_public(ctx.now)
-        if link.state != ParentLinkStatus.AGREED or (ctx.is_outside and not is_public):
+        if link.state != ParentLinkStatus.AGREED or (ctx.is_outsider and not is_public):
             continue
-        other_link = page_link(other.name, other.address)
+        other_link = make_page_link(other.name, other.slug)
         linked_name = {"parent" if group_id == link.group_id else "subgroup": other_link} if is_public else {}
-        public_from = people.get_group(tx, link.larger_id).public_from
-        with_reason = not ctx.is_outside or (public_from is not None and public_from <= link.changed_at)
-        lines.append(views.stands(link, ctx.now, with_reason=with_reason, **linked_name))
+        public_from = people.get_group(tx, link.parent_id).public_from
+        with_reason = not ctx.is_outsider or (public_from is not None and public_from <= link.changed_at)
+        lines.append(views.format_link_status(link, ctx.now, with_reason=with_reason, **linked_name))
     return (Heading(Text("Larger group and parts")), *map(Paragraph, lines)) if lines else ()
 
 
-def on_card(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_parent_group_lines(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield the line about the parent group for the top of a subgroup's pinned card."""
     if link := subgroups.find_parent_link(context.tx, context.group.id):
-        yield SummaryItem(link.changed_at, views.stands(link, context.now, with_reason=False))
+        yield SummaryItem(link.changed_at, views.format_link_status(link, context.now, with_reason=False))

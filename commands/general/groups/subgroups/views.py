@@ -6,61 +6,67 @@ from datetime import datetime
 
 from bot import blocks
 from bot.blocks import Button
-from bot.i18n import LazyText, ShortDay, Text, verbatim
+from bot.i18n import LazyText, ShortDay, Text, verbatim_text
 from storage.groups.subgroups import ParentLink, ParentLinkStatus
 
 
-def _and(first: LazyText, second: LazyText | None) -> LazyText:
+def _join_sentences(first: LazyText, second: LazyText | None) -> LazyText:
     return Text("{said} {sentence}", said=first, sentence=second) if second else first
 
 
-def mandate(link: ParentLink, at: datetime) -> LazyText | None:
+def _format_mandate(link: ParentLink, now: datetime) -> LazyText | None:
     """Return a sentence about the end of the mandate, or None if it has no end date."""
-    if link.until is None:
+    if link.ends_at is None:
         return None
-    day = ShortDay(link.until, link.zone)
+    day = ShortDay(link.ends_at, link.timezone)
     return (
         Text("The mandate ended {day}.", day=day)
-        if link.has_ended(at)
+        if link.has_ended(now)
         else Text("Mandate until {day}.", day=day)
     )
 
 
-def stands(
+def format_link_status(
     link: ParentLink,
-    at: datetime,
+    now: datetime,
     *,
     with_reason: bool = True,
-    part: LazyText | None = None,
-    larger: LazyText | None = None,
+    subgroup: LazyText | None = None,
+    parent: LazyText | None = None,
 ) -> LazyText:
     """Describe the status and mandate of a link, in the same words for both groups.
 
     `subgroup` and `parent` replace the groups' plain names, for example by hyperlinks.
     """
-    part, larger = part or verbatim(link.part), larger or verbatim(link.larger)
+    subgroup, parent = (
+        subgroup or verbatim_text(link.subgroup_name),
+        parent or verbatim_text(link.parent_name),
+    )
     match ParentLinkStatus(link.state):
         case ParentLinkStatus.PROPOSED:
-            return _and(
-                Text("{part} asks to become part of {larger}.", part=part, larger=larger), mandate(link, at)
+            return _join_sentences(
+                Text("{part} asks to become part of {larger}.", part=subgroup, larger=parent),
+                _format_mandate(link, now),
             )
         case ParentLinkStatus.ENDED:
-            return Text("{part} is not part of {larger}.", part=part, larger=larger)
+            return Text("{part} is not part of {larger}.", part=subgroup, larger=parent)
         case ParentLinkStatus.AGREED:
-            text = _and(Text("{part} is part of {larger}.", part=part, larger=larger), mandate(link, at))
-            return _and(
+            text = _join_sentences(
+                Text("{part} is part of {larger}.", part=subgroup, larger=parent), _format_mandate(link, now)
+            )
+            return _join_sentences(
                 text, Text("Reason: {reason}", reason=link.reason) if with_reason and link.reason else None
             )
 
 
-def version(link: ParentLink) -> str:
+def make_proposal_version(link: ParentLink) -> str:
     """Return a marker of the proposed end date, so that the parent approves only the date that it has read."""
-    return f"{link.until:%Y%m%d%H%M}" if link.until else "open"
+    return f"{link.ends_at:%Y%m%d%H%M}" if link.ends_at else "open"
 
 
-def buttons(link: ParentLink, group_id: int) -> tuple[Button, ...]:
+def make_link_buttons(link: ParentLink, group_id: int) -> tuple[Button, ...]:
     """Return the buttons that a coordinator of the group `group_id` gets for a link."""
-    is_parent, is_proposed = group_id == link.larger_id, link.state == ParentLinkStatus.PROPOSED
+    is_parent, is_proposed = group_id == link.parent_id, link.state == ParentLinkStatus.PROPOSED
     if link.state == ParentLinkStatus.ENDED:
         return ()
     end_label = Text("End link") if not is_proposed else Text("No") if is_parent else Text("Withdraw")
@@ -69,7 +75,7 @@ def buttons(link: ParentLink, group_id: int) -> tuple[Button, ...]:
         return (end_button,)
     if is_proposed:
         approve_button = blocks.make_button(
-            Text("Agree"), "family accept", group_id, part=link.key, seen=version(link)
+            Text("Agree"), "family accept", group_id, part=link.key, seen=make_proposal_version(link)
         )
         return approve_button, end_button
     return blocks.make_button(Text("Extend mandate"), "family extend", group_id, part=link.key), end_button

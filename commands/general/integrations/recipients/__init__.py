@@ -15,13 +15,20 @@ feature = Feature[UnitOfWork](
     name="recipient",
     description=Text("webhooks, mailing lists and report receivers outside the group"),
     commands=(
-        Handler(commands.List, handlers.list_recipients),
-        Handler(commands.Resume, handlers.resume),
+        Handler(commands.ListRecipients, handlers.list_recipients),
+        Handler(commands.ResumeRecipient, handlers.resume_recipient),
     ),
-    entities=(Lookup(commands.KIND, lookup.find, lookup.suggest, lookup.make_id),),
-    hooks=(hooks.inbox(notifications.list_inbox_items, precheck=recipients.OF_COORDINATORS),),
+    entities=(
+        Lookup(
+            commands.RECIPIENT_ENTITY,
+            lookup.get_recipient,
+            lookup.suggest_recipients,
+            lookup.make_recipient_id,
+        ),
+    ),
+    hooks=(hooks.inbox(notifications.list_inbox_items, precheck=recipients.INBOX_QUERIES),),
     listeners=dict.fromkeys(
         (MemberDeactivated, MemberLeft, MembersRemoved), notifications.notify_coordinators
     ),
-    audit={handlers.RESUMED: Text("Sending to an outside recipient resumed")},
+    audit={handlers.RESUMED_AUDIT_KIND: Text("Sending to an outside recipient resumed")},
 )

@@ -5,12 +5,12 @@ from typing import Annotated, Final
 from bot.framework.commands import Command, FormSpec, Menu, MenuItem, Permission
 from bot.framework.params import EntityParam
 from bot.i18n import Text
-from storage.integrations.recipients import Recipient
+from storage.integrations.recipients import ExternalRecipient
 
-KIND: Final = "recipient"
+RECIPIENT_ENTITY: Final = "recipient"
 
 
-class List(Command):
+class ListRecipients(Command):
     path = "recipient list"
     aliases = ("recipient", "recipients")
     title = Text("Outside recipients")
@@ -21,7 +21,7 @@ class List(Command):
     entry_points = (MenuItem(Menu.MANAGE),)
 
 
-class Resume(Command):
+class ResumeRecipient(Command):
     path = "recipient resume"
     title = Text("Resume")
     form = FormSpec(title)
@@ -30,6 +30,11 @@ class Resume(Command):
     example = "/recipient resume example.org"
 
     recipient: Annotated[
-        Recipient,
-        EntityParam(KIND, description=Text("its host, address or name"), label=Text("Recipient"), bare=True),
+        ExternalRecipient,
+        EntityParam(
+            RECIPIENT_ENTITY,
+            description=Text("its host, address or name"),
+            label=Text("Recipient"),
+            bare=True,
+        ),
     ]

@@ -9,7 +9,7 @@ from bot.errors import NothingChanged
 from bot.framework.context import CommandContext
 from bot.i18n import Text
 from bot.models.interactions import Reply
-from commands.general.integrations.recipients.commands import List, Resume
+from commands.general.integrations.recipients.commands import ListRecipients, ResumeRecipient
 from commands.general.integrations.recipients.lookup import describe_recipient, get_recipient_name
 from commands.general.integrations.recipients.notifications import explain_pause, make_paused_buttons
 from storage import audit
@@ -17,21 +17,21 @@ from storage.integrations import recipients, webhooks
 from storage.integrations.recipients import RecipientKind
 from storage.session import UnitOfWork
 
-RESUMED: Final = "recipient.resumed"
+RESUMED_AUDIT_KIND: Final = "recipient.resumed"
 
 
-def list_recipients(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_recipients(ctx: CommandContext[UnitOfWork], command: ListRecipients) -> Reply:
     """Show each recipient with its state."""
     tx, group = ctx.tx, ctx.group
     blocks: list[Block] = []
-    for recipient in recipients.list_of_group(tx, group.id):
+    for recipient in recipients.list_recipients(tx, group.id):
         if recipient.is_paused(group, ctx.now):
             blocks += (
                 Paragraph(explain_pause(tx, group.id, recipient)),
                 ButtonRow(make_paused_buttons(group.id, recipient)),
             )
         else:
-            owner = audit.name_of(tx, group.id, recipient.owner_number) or ""
+            owner = audit.find_participant_name(tx, group.id, recipient.owner_number) or ""
             text = Text(
                 "{recipient}: active, set up by {name}.",
                 recipient=describe_recipient(tx, recipient),
@@ -39,24 +39,24 @@ def list_recipients(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
             )
             blocks.append(Paragraph(text))
     empty = Paragraph(Text("This group has no webhook, mailing list or report receiver."))
-    return Reply((Heading(List.title), *(blocks or (empty,))))
+    return Reply((Heading(ListRecipients.title), *(blocks or (empty,))))
 
 
-def resume(ctx: CommandContext[UnitOfWork], command: Resume) -> Reply:
+def resume_recipient(ctx: CommandContext[UnitOfWork], command: ResumeRecipient) -> Reply:
     """Make the caller the owner of a paused recipient. A webhook then gets the events that it missed."""
     tx, recipient, label = ctx.tx, command.recipient, describe_recipient(ctx.tx, command.recipient)
     if not recipient.is_paused(ctx.group, ctx.now):
         raise NothingChanged(Text("{recipient}: already active.", recipient=label))
     recipients.set_owner(tx, RecipientKind(recipient.kind), recipient.key, ctx.membership.number)
-    if webhook := webhooks.by_key(tx, recipient.key):
-        webhooks.send_again(tx, webhook.address, ctx.now)
+    if webhook := webhooks.find_by_key(tx, recipient.key):
+        webhooks.retry_messages(tx, webhook.address, ctx.now)
     audit.append_entry(
         tx,
         ctx.group.id,
-        RESUMED,
+        RESUMED_AUDIT_KIND,
         ctx.now,
-        by=ctx.membership.number,
+        actor=ctx.membership.number,
         facts={"kind": recipient.kind},
         personal={"receiver": (ctx.generate_key(), get_recipient_name(tx, recipient))},
     )
-    return Reply.of(Text("{recipient}: resumed. You are now responsible for it.", recipient=label))
+    return Reply.from_text(Text("{recipient}: resumed. You are now responsible for it.", recipient=label))

@@ -11,25 +11,25 @@ from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Suggestion
-from commands.general.integrations.recipients.commands import List
+from commands.general.integrations.recipients.commands import ListRecipients
 from storage.groups import groups
 from storage.integrations import recipients
-from storage.integrations.recipients import Recipient, RecipientKind
+from storage.integrations.recipients import ExternalRecipient, RecipientKind
 from storage.session import UnitOfWork
 
 
-def make_id(recipient: Recipient) -> str:
+def make_recipient_id(recipient: ExternalRecipient) -> str:
     """Return an id that fits on a button, however long the address is."""
     return sha256(f"{recipient.kind} {recipient.key}".encode()).hexdigest()[:16]
 
 
-def get_recipient_name(tx: UnitOfWork, recipient: Recipient) -> str:
+def get_recipient_name(tx: UnitOfWork, recipient: ExternalRecipient) -> str:
     """Return a recipient's host or address, or the name of the group that receives reports."""
-    group = groups.by_key(tx, recipient.name) if recipient.kind == RecipientKind.REPORT else None
+    group = groups.find_by_key(tx, recipient.name) if recipient.kind == RecipientKind.REPORT else None
     return group.name if group else recipient.name
 
 
-def describe_recipient(tx: UnitOfWork, recipient: Recipient) -> LazyText:
+def describe_recipient(tx: UnitOfWork, recipient: ExternalRecipient) -> LazyText:
     """Return a label with the recipient's kind and name."""
     name = get_recipient_name(tx, recipient)
     match RecipientKind(recipient.kind):
@@ -41,7 +41,7 @@ def describe_recipient(tx: UnitOfWork, recipient: Recipient) -> LazyText:
             return Text("Reports to {name}", name=name)
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient:
+def get_recipient(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> ExternalRecipient:
     """Return the recipient with this id or name, preferring a paused one among equal names.
 
     Raises:
@@ -49,22 +49,24 @@ def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Recipient
     """
     named = [
         recipient
-        for recipient in recipients.list_of_group(ctx.tx, ctx.group.id)
-        if typed.casefold() in (make_id(recipient), get_recipient_name(ctx.tx, recipient).casefold())
+        for recipient in recipients.list_recipients(ctx.tx, ctx.group.id)
+        if text.casefold() in (make_recipient_id(recipient), get_recipient_name(ctx.tx, recipient).casefold())
     ]
     matches = [recipient for recipient in named if recipient.is_paused(ctx.group, ctx.now)] or named
     if len(matches) != 1:
         raise not_found(
             Text("Which recipient do you mean? Choose it from the list."),
-            make_button(List.title, List.path, ctx.group.id),
+            make_button(ListRecipients.title, ListRecipients.path, ctx.group.id),
         )
     return matches[0]
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_recipients(
+    ctx: CommandContext[UnitOfWork], text: str, is_eligible: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest the paused recipients whose name contains what was typed."""
     return [
-        Suggestion(make_id(recipient), describe_recipient(ctx.tx, recipient))
+        Suggestion(make_recipient_id(recipient), describe_recipient(ctx.tx, recipient))
         for recipient in recipients.list_paused(ctx.tx, ctx.group, ctx.now)
-        if typed.casefold() in get_recipient_name(ctx.tx, recipient).casefold()
+        if text.casefold() in get_recipient_name(ctx.tx, recipient).casefold()
     ]

@@ -10,18 +10,18 @@ from bot.framework.events import Event
 from bot.framework.inbox import InboxItem
 from bot.i18n import LazyText, Text
 from bot.rendering.phrases import with_group_name
-from commands.general.integrations.recipients.commands import List, Resume
-from commands.general.integrations.recipients.lookup import describe_recipient, make_id
+from commands.general.integrations.recipients.commands import ListRecipients, ResumeRecipient
+from commands.general.integrations.recipients.lookup import describe_recipient, make_recipient_id
 from storage import audit
 from storage.account import delivery_log
 from storage.groups import groups
 from storage.integrations import recipients
-from storage.integrations.recipients import Recipient, RecipientKind
+from storage.integrations.recipients import ExternalRecipient, RecipientKind
 from storage.members import people
 from storage.session import UnitOfWork
 
 
-def explain_pause(tx: UnitOfWork, group_id: int, recipient: Recipient) -> LazyText:
+def explain_pause(tx: UnitOfWork, group_id: int, recipient: ExternalRecipient) -> LazyText:
     """Return why a recipient is paused: a backup was restored, or its owner has left the group."""
     label = describe_recipient(tx, recipient)
     if recipient.owner_number == recipients.NO_OWNER:
@@ -31,11 +31,11 @@ def explain_pause(tx: UnitOfWork, group_id: int, recipient: Recipient) -> LazyTe
     return Text(
         "{recipient}: paused, because {name} set it up and has left the group. Should it continue?",
         recipient=label,
-        name=audit.name_of(tx, group_id, recipient.owner_number) or "",
+        name=audit.find_participant_name(tx, group_id, recipient.owner_number) or "",
     )
 
 
-def make_paused_buttons(group_id: int, recipient: Recipient) -> tuple[Button, Button]:
+def make_paused_buttons(group_id: int, recipient: ExternalRecipient) -> tuple[Button, Button]:
     """Return Resume, and a button that leads to the command which removes such a recipient."""
     remove = {
         RecipientKind.WEBHOOK: make_button(
@@ -44,7 +44,9 @@ def make_paused_buttons(group_id: int, recipient: Recipient) -> tuple[Button, Bu
         RecipientKind.MAILING_LIST: make_button(Text("Channels"), "group home", group_id),
         RecipientKind.REPORT: make_button(Text("Change receiver"), "report schedule", group_id),
     }[RecipientKind(recipient.kind)]
-    return make_button(Resume.title, Resume.path, group_id, recipient=make_id(recipient)), remove
+    return make_button(
+        ResumeRecipient.title, ResumeRecipient.path, group_id, recipient=make_recipient_id(recipient)
+    ), remove
 
 
 def notify_coordinators(ctx: CommandContext[UnitOfWork], event: Event) -> None:
@@ -56,8 +58,8 @@ def notify_coordinators(ctx: CommandContext[UnitOfWork], event: Event) -> None:
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
     """Yield an item for each paused recipient in the groups that the caller coordinates."""
     tx = ctx.tx
-    for membership in groups.list_for_person(tx, ctx.person.id or 0):
-        if not membership.coordinates:
+    for membership in groups.list_for_person(tx, ctx.person_id.id or 0):
+        if not membership.is_coordinator:
             continue
         group = people.get_group(tx, membership.id)
         for recipient in recipients.list_paused(tx, group, ctx.now):
@@ -65,5 +67,5 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterator[InboxItem]:
                 groups.get_other_group_name(tx, ctx.group_or_none, group.id),
                 explain_pause(tx, group.id, recipient),
             )
-            details = make_button(Text("Details"), List.path, group.id)
-            yield InboxItem(text, make_paused_buttons(group.id, recipient), trouble=True, page=details)
+            details = make_button(Text("Details"), ListRecipients.path, group.id)
+            yield InboxItem(text, make_paused_buttons(group.id, recipient), is_problem=True, page=details)

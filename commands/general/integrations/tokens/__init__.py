@@ -11,9 +11,11 @@ feature = Feature[UnitOfWork](
     name="token",
     description=Text("tokens by which other tools act for you"),
     commands=(
-        Handler(commands.List, handlers.list_tokens),
-        Handler(commands.Add, handlers.add),
-        Handler(commands.Revoke, handlers.revoke),
+        Handler(commands.ListTokens, handlers.list_tokens),
+        Handler(commands.AddToken, handlers.add_token),
+        Handler(commands.RevokeToken, handlers.revoke_token),
     ),
-    entities=(Lookup(commands.KIND, lookup.find, lookup.suggest, lambda token: str(token.name)),),
+    entities=(
+        Lookup(commands.ENTITY_KIND, lookup.get_token, lookup.suggest_tokens, lambda token: str(token.name)),
+    ),
 )

@@ -6,13 +6,13 @@ from bot.framework.commands import Command, Confirm, ConfirmWhen, FormSpec, Menu
 from bot.framework.params import ChoiceParam, EntityParam, IntParam, TextParam
 from bot.i18n import Text
 from bot.models.auth import AuthLevel
-from storage.integrations.tokens import Token, TokenScope
+from storage.integrations.tokens import ApiToken, TokenScope
 
-KIND: Final = "token"
+ENTITY_KIND: Final = "token"
 SCOPE_LABELS: Final = {TokenScope.READ: Text("Read only"), TokenScope.WRITE: Text("Read and write")}
 
 
-class List(Command):
+class ListTokens(Command):
     path = "token"
     aliases = ("token list", "token show", "tokens")
     title = Text("Tokens for other tools")
@@ -24,7 +24,7 @@ class List(Command):
     entry_points = (MenuItem(Menu.MORE),)
 
 
-class Add(Command):
+class AddToken(Command):
     path = "token add"
     title = Text("New token")
     description = Text("Let another tool act for you")
@@ -64,7 +64,7 @@ class Add(Command):
     ] = 90
 
 
-class Revoke(Command):
+class RevokeToken(Command):
     path = "token revoke"
     aliases = ("token remove", "token delete")
     title = Text("Revoke token")
@@ -79,5 +79,5 @@ class Revoke(Command):
     )
 
     token: Annotated[
-        Token, EntityParam(KIND, description=Text("which token"), label=Text("Token"), bare=True)
+        ApiToken, EntityParam(ENTITY_KIND, description=Text("which token"), label=Text("Token"), bare=True)
     ]

@@ -9,35 +9,35 @@ from bot.blocks import Block, Button, ButtonRow, FieldList, Heading, Paragraph, 
 from bot.errors import CommandError, invalid_argument
 from bot.framework.context import CommandContext
 from bot.framework.undo import render_ended
-from bot.i18n import Code, LongDate, RelativeTime, Text, verbatim
+from bot.i18n import Code, LongDate, RelativeTime, Text, verbatim_text
 from bot.models.interactions import Reply
-from commands.general.integrations.tokens.commands import SCOPE_LABELS, Add, List, Revoke
+from commands.general.integrations.tokens.commands import SCOPE_LABELS, AddToken, ListTokens, RevokeToken
 from commands.general.integrations.tokens.lookup import list_own_tokens
 from storage.db.normalize import normalize_name
 from storage.integrations import tokens
-from storage.integrations.tokens import Token, TokenScope
+from storage.integrations.tokens import ApiToken, TokenScope
 from storage.session import UnitOfWork
 
-MOST: Final = 10
+MAX_TOKENS: Final = 10
 """The number of tokens that one person can have."""
-PREFIX: Final = "convenor_"
+SCANNER_PREFIX: Final = "convenor_"
 """Lets secret scanners recognise a token that was published by mistake."""
 
 
-def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+def add_token(ctx: CommandContext[UnitOfWork], command: AddToken) -> Reply:
     """Create an API token for the caller and show its secret once. Their expired tokens are deleted."""
     for expired in (token for token in list_own_tokens(ctx) if token.expires_at <= ctx.now):
-        tokens.remove(ctx.tx, expired.key)
+        tokens.delete_token(ctx.tx, expired.key)
     own_tokens = list_own_tokens(ctx)
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         raise CommandError(Text("Join a group first."))
-    if len(own_tokens) >= MOST:
+    if len(own_tokens) >= MAX_TOKENS:
         raise CommandError(Text("You have {n} tokens. Revoke one first.", n=len(own_tokens)))
     if any(normalize_name(token.name) == normalize_name(command.name) for token in own_tokens):
         raise invalid_argument("name", Text("You already have a token with this name. Choose another name."))
-    secret = PREFIX + ctx.generate_key()
+    secret = SCANNER_PREFIX + ctx.generate_key()
     expires_at = ctx.now + timedelta(days=command.days)
-    tokens.add(
+    tokens.add_token(
         ctx.tx, ctx.generate_key(), ctx.account, command.name, secret, command.scope_, ctx.now, expires_at
     )
     if command.scope_ is TokenScope.WRITE:
@@ -51,30 +51,34 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
         )
     blocks: list[Block] = [
         Heading(Text("Token for {name}", name=command.name)),
-        Quote(Text("{line}", line=Code(secret)), copied=True),
+        Quote(Text("{line}", line=Code(secret)), is_copyable=True),
         Paragraph(Text("Copy it now: it is shown only once. {power}", power=warning)),
     ]
     if ctx.web is not None:
         address = Code(f"{ctx.web.url}/api/commands")
         blocks.append(Paragraph(Text("The tool sends its commands to {address}.", address=address)))
     already_shown = Text("You were given the token already. If you lost it, revoke it and make a new one.")
-    return Reply(tuple(blocks), instead=(Paragraph(already_shown),))
+    return Reply(tuple(blocks), stored_blocks=(Paragraph(already_shown),))
 
 
-def list_tokens(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_tokens(ctx: CommandContext[UnitOfWork], command: ListTokens) -> Reply:
     """List the caller's API tokens, each with its scope, expiry and last use."""
     own_tokens, title = list_own_tokens(ctx), Heading(Text("Tokens for other tools"))
-    add_button = ButtonRow((Button(Text("New token"), Add.path),))
+    add_button = ButtonRow((Button(Text("New token"), AddToken.path),))
     if not own_tokens:
         return Reply(
             (title, Paragraph(Text("With a token, another tool can act for you. You have none.")), add_button)
         )
-    fields = FieldList(tuple((verbatim(token.name), _describe(token, ctx.now)) for token in own_tokens))
-    options = tuple(SelectOption(verbatim(token.name), token.key) for token in own_tokens)
-    return Reply((title, fields, add_button, Select(Text("Revoke token"), Revoke.path, (), "token", options)))
+    fields = FieldList(
+        tuple((verbatim_text(token.name), _describe_token(token, ctx.now)) for token in own_tokens)
+    )
+    options = tuple(SelectOption(verbatim_text(token.name), token.key) for token in own_tokens)
+    return Reply(
+        (title, fields, add_button, Select(Text("Revoke token"), RevokeToken.path, (), "token", options))
+    )
 
 
-def _describe(token: Token, now: datetime) -> Text:
+def _describe_token(token: ApiToken, now: datetime) -> Text:
     day = LongDate(token.expires_at)
     expiry = Text("Expires {day}.", day=day) if now < token.expires_at else Text("Expired {day}.", day=day)
     last_use = (
@@ -85,7 +89,7 @@ def _describe(token: Token, now: datetime) -> Text:
     return Text("{scope}. {expiry} {use}", scope=SCOPE_LABELS[token.scope], expiry=expiry, use=last_use)
 
 
-def revoke(ctx: CommandContext[UnitOfWork], command: Revoke) -> Reply:
+def revoke_token(ctx: CommandContext[UnitOfWork], command: RevokeToken) -> Reply:
     """Delete an API token. There is no undo, because the token may have been stolen."""
-    tokens.remove(ctx.tx, command.token.key)
-    return Reply(render_ended(Text("Revoked:"), verbatim(command.token.name)))
+    tokens.delete_token(ctx.tx, command.token.key)
+    return Reply(render_ended(Text("Revoked:"), verbatim_text(command.token.name)))

@@ -8,33 +8,35 @@ from bot.blocks import Button
 from bot.errors import not_found
 from bot.framework.context import CommandContext
 from bot.framework.feature import SuggestionFilter
-from bot.i18n import Text, verbatim
+from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Suggestion
-from commands.general.integrations.tokens.commands import List
+from commands.general.integrations.tokens.commands import ListTokens
 from storage.db.normalize import filter_matches, normalize_name
 from storage.integrations import tokens
-from storage.integrations.tokens import Token
+from storage.integrations.tokens import ApiToken
 from storage.session import UnitOfWork
 
 
-def list_own_tokens(ctx: CommandContext[UnitOfWork]) -> list[Token]:
+def list_own_tokens(ctx: CommandContext[UnitOfWork]) -> list[ApiToken]:
     """List the caller's API tokens, including expired ones."""
-    return [] if ctx.person.id is None else tokens.of_person(ctx.tx, ctx.person.id)
+    return [] if ctx.person_id.id is None else tokens.list_tokens(ctx.tx, ctx.person_id.id)
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Token:
+def get_token(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> ApiToken:
     """Return the caller's token with this name, or with this key if `is_key` is true.
 
     Raises:
         CommandError: The caller has no such token.
     """
     for token in list_own_tokens(ctx):
-        if token.key == typed if is_key else normalize_name(token.name) == normalize_name(typed):
+        if token.key == text if is_key else normalize_name(token.name) == normalize_name(text):
             return token
-    raise not_found(Text("You have no such token."), Button(Text("Tokens for other tools"), List.path))
+    raise not_found(Text("You have no such token."), Button(Text("Tokens for other tools"), ListTokens.path))
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_tokens(
+    ctx: CommandContext[UnitOfWork], text: str, is_eligible: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest the caller's tokens whose names match the text."""
-    matches = filter_matches(list_own_tokens(ctx), typed, suits, lambda token: token.name)
-    return [Suggestion(token.name, verbatim(token.name)) for token in matches]
+    matches = filter_matches(list_own_tokens(ctx), text, is_eligible, lambda token: token.name)
+    return [Suggestion(token.name, verbatim_text(token.name)) for token in matches]

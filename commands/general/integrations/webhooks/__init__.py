@@ -13,26 +13,33 @@ feature = Feature[UnitOfWork](
     name="webhook",
     description=Text("other tools that hear of decisions"),
     commands=(
-        Handler(commands.List, handlers.list_webhooks),
-        Handler(commands.Add, handlers.add),
-        Handler(commands.Test, handlers.send_test),
-        Handler(commands.Resend, handlers.resend),
-        Handler(commands.Remove, handlers.remove),
+        Handler(commands.ListWebhooks, handlers.list_webhooks),
+        Handler(commands.AddWebhook, handlers.add_webhook),
+        Handler(commands.SendTestEvent, handlers.send_test_event),
+        Handler(commands.ResendEvents, handlers.resend_events),
+        Handler(commands.RemoveWebhook, handlers.remove_webhook),
     ),
     jobs=(
-        Job(webhooks.COMPARE, None, jobs.enqueue_decision_events),
+        Job(webhooks.COMPARE_JOB, None, jobs.enqueue_decision_events),
         Job(commands.CHECK_JOB, None, jobs.check_webhook),
     ),
-    entities=(Lookup(commands.WEBHOOK, lookup.find, lookup.suggest, lambda webhook: str(webhook.number)),),
-    messages=(
-        MessageType(notifications.ADDED, notifications.added_post),
-        MessageType(notifications.EVENT, notifications.event),
-        MessageType(notifications.TEST, notifications.test),
+    entities=(
+        Lookup(
+            commands.WEBHOOK_ENTITY,
+            lookup.get_webhook,
+            lookup.suggest_webhooks,
+            lambda webhook: str(webhook.number),
+        ),
     ),
-    hooks=(hooks.inbox(notifications.failing, precheck=(webhooks.OF_COORDINATORS,)),),
+    messages=(
+        MessageType(notifications.ADDED_MESSAGE, notifications.render_added_notice),
+        MessageType(notifications.EVENT_MESSAGE, notifications.render_event),
+        MessageType(notifications.TEST_MESSAGE, notifications.render_test_event),
+    ),
+    hooks=(hooks.inbox(notifications.list_inbox_items, precheck=(webhooks.INBOX_QUERY,)),),
     audit={
         "webhook.added": Text("Webhook added"),
         "webhook.removed": Text("Webhook removed"),
-        handlers.TRIED: Text("Webhook sent by hand"),
+        handlers.MANUAL_SEND_AUDIT_KIND: Text("Webhook sent by hand"),
     },
 )

@@ -11,13 +11,13 @@ from storage.integrations.webhooks import Webhook
 CHECK_JOB: Final = "webhook check"
 
 
-WEBHOOK = "webhook"
-_WHICH: Final = EntityParam(
-    WEBHOOK, description=Text("which one: its host, or its number"), label=Text("Receiver"), bare=True
+WEBHOOK_ENTITY = "webhook"
+_WEBHOOK_PARAM: Final = EntityParam(
+    WEBHOOK_ENTITY, description=Text("which one: its host, or its number"), label=Text("Receiver"), bare=True
 )
 
 
-class List(Command):
+class ListWebhooks(Command):
     path = "webhook"
     aliases = ("webhook list", "webhooks", "manage webhooks")
     title = Text("Webhooks")
@@ -28,7 +28,7 @@ class List(Command):
     entry_points = (MenuItem(Menu.MANAGE),)
 
 
-class Add(Command):
+class AddWebhook(Command):
     path = "webhook add"
     title = Text("Add webhook")
     description = Text("Send decisions to another tool")
@@ -43,35 +43,35 @@ class Add(Command):
             label=Text("Web address of the receiver"),
             hint=Text("It hears questions and outcomes, and no single vote."),
             max_length=500,
-            keep=False,
+            save_in_draft=False,
             bare=True,
         ),
     ]
 
 
-class OfWebhook(Command):
+class WebhookCommand(Command):
     """Base class of the commands with which a coordinator acts on one webhook."""
 
     permission = Permission.COORDINATOR
 
-    webhook: Annotated[Webhook, _WHICH]
+    webhook: Annotated[Webhook, _WEBHOOK_PARAM]
 
 
-class Test(OfWebhook):
+class SendTestEvent(WebhookCommand):
     path = "webhook test"
     title = Text("Send test")
     description = Text("Send a test to a receiver")
     example = "/webhook test example.org"
 
 
-class Resend(OfWebhook):
+class ResendEvents(WebhookCommand):
     path = "webhook resend"
     title = Text("Send again")
     description = Text("Send again what has not arrived")
     example = "/webhook resend example.org"
 
 
-class Remove(OfWebhook):
+class RemoveWebhook(WebhookCommand):
     path = "webhook remove"
     title = Text("Remove webhook")
     description = Text("Stop sending decisions to a tool")

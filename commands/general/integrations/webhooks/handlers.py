@@ -13,22 +13,28 @@ from bot.errors import CommandError, ErrorCode
 from bot.framework.context import CommandContext
 from bot.framework.quotas import get_quota_start
 from bot.framework.undo import render_ended
-from bot.i18n import Code, Text, verbatim
+from bot.i18n import Code, Text, verbatim_text
 from bot.models.audit_chain import format_timestamp
 from bot.models.interactions import Reply
-from bot.models.webhooks import SECRET_PREFIX, Networks, may_reach
+from bot.models.webhooks import SECRET_PREFIX, Networks, is_allowed_destination
 from bot.parse.urls import is_public_url
 from bot.rendering.phrases import with_label
 from commands.general.integrations.webhooks import notifications
-from commands.general.integrations.webhooks.commands import Add, List, Remove, Resend, Test
-from commands.general.integrations.webhooks.notifications import ADDED
+from commands.general.integrations.webhooks.commands import (
+    AddWebhook,
+    ListWebhooks,
+    RemoveWebhook,
+    ResendEvents,
+    SendTestEvent,
+)
+from commands.general.integrations.webhooks.notifications import ADDED_MESSAGE
 from commands.general.integrations.webhooks.views import (
     format_added_notice,
     format_backlog,
     format_webhook_name,
-    make_details_button,
+    make_recipients_button,
     make_webhook_buttons,
-    render_queued,
+    render_queued_reply,
 )
 from storage import audit
 from storage.db import short_ids
@@ -38,32 +44,32 @@ from storage.integrations import recipients, webhooks
 from storage.integrations.webhooks import Webhook
 from storage.session import UnitOfWork
 
-MOST: Final = 5
+MAX_WEBHOOKS: Final = 5
 """The number of webhooks that one group can have."""
-TRIED: Final = "webhook.tried"
-TRIES_A_DAY: Final = 30
+MANUAL_SEND_AUDIT_KIND: Final = "webhook.tried"
+MAX_MANUAL_SENDS_PER_DAY: Final = 30
 _PAUSED: Final = Text("This webhook is paused until a coordinator resumes it.")
 
 
-def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+def add_webhook(ctx: CommandContext[UnitOfWork], command: AddWebhook) -> Reply:
     """Add a webhook, announce it in the group's channels, and show its signing secret once."""
     tx, group, web = ctx.tx, ctx.group, ctx.web
-    if web is None or not web.keeps_secrets:
+    if web is None or not web.can_store_secrets:
         text = Text("Webhooks need a web address and a secret key. Ask the person who runs this server.")
         raise CommandError(text)
-    host = _host(command.url, web.webhook_networks)
-    others = webhooks.of_group(tx, group.id)
-    if len(others) >= MOST:
+    host = _parse_host(command.url, web.webhook_networks)
+    others = webhooks.list_webhooks(tx, group.id)
+    if len(others) >= MAX_WEBHOOKS:
         raise CommandError(Text("This group has {n} webhooks. Remove one first.", n=len(others)))
-    if any(web.secret(tx, other.key).partition(" ")[0] == command.url for other in others):
+    if any(web.read_secret(tx, other.key).partition(" ")[0] == command.url for other in others):
         raise CommandError(Text("Decisions are already sent to this address."))
-    number = short_ids.next_number(tx, group.id, "webhook")
+    number = short_ids.allocate_number(tx, group.id, "webhook")
     webhook = Webhook(
         key=ctx.generate_key(),
         group_id=group.id,
         number=number,
         host=host,
-        since=ctx.now,
+        created_at=ctx.now,
         owner_number=ctx.membership.number,
     )
     secret = (
@@ -71,21 +77,24 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
         + b64encode(sha256((ctx.generate_key() + ctx.generate_key()).encode()).digest()).decode()
     )
     tx.add(webhook)
-    web.keep_secret(tx, webhook.key, f"{command.url} {secret}")
-    audit.append_entry(tx, group.id, "webhook.added", ctx.now, by=ctx.membership.number, facts={"host": host})
+    web.save_secret(tx, webhook.key, f"{command.url} {secret}")
+    audit.append_entry(
+        tx, group.id, "webhook.added", ctx.now, actor=ctx.membership.number, facts={"host": host}
+    )
     for channel in groups.list_channel_addresses(tx, group.id):
-        outbox.enqueue_message(tx, ADDED, webhook.key, channel, ctx.now)
+        outbox.enqueue_message(tx, ADDED_MESSAGE, webhook.key, channel, ctx.now)
     added = Paragraph(format_added_notice(webhook))
     warning = Paragraph(
         Text("With this secret, the receiver checks signatures. Copy it now: I show it only once.")
     )
-    secret_block = Quote(Text("{line}", line=Code(secret)), copied=True)
+    secret_block = Quote(Text("{line}", line=Code(secret)), is_copyable=True)
     return Reply(
-        (added, warning, secret_block, ButtonRow(make_webhook_buttons(webhook, Test))), instead=(added,)
+        (added, warning, secret_block, ButtonRow(make_webhook_buttons(webhook, SendTestEvent))),
+        stored_blocks=(added,),
     )
 
 
-def _host(url: str, allowed: Networks) -> str:
+def _parse_host(url: str, allowed: Networks) -> str:
     """Return the host of a webhook URL. Host names are resolved and checked later, on each delivery.
 
     Raises:
@@ -102,46 +111,48 @@ def _host(url: str, allowed: Networks) -> str:
         )
     with suppress(ValueError):  # The host is a name, not an IP address.
         address = "127.0.0.1" if host.rstrip(".") == "localhost" else host
-        if not may_reach(address, allowed, is_encrypted=scheme == "https"):
+        if not is_allowed_destination(address, allowed, is_encrypted=scheme == "https"):
             text = Text("Webhooks cannot go to this address. The person who runs this server can allow it.")
             raise CommandError(text, ErrorCode.NOT_ALLOWED)
     return host
 
 
-def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
+def remove_webhook(ctx: CommandContext[UnitOfWork], command: RemoveWebhook) -> Reply:
     """Delete a webhook with its secret and its undelivered events."""
     host = command.webhook.host
-    webhooks.remove(ctx.tx, command.webhook)
-    vault.forget(ctx.tx, command.webhook.key)
+    webhooks.delete_webhook(ctx.tx, command.webhook)
+    vault.delete_key(ctx.tx, command.webhook.key)
     audit.append_entry(
-        ctx.tx, ctx.group.id, "webhook.removed", ctx.now, by=ctx.membership.number, facts={"host": host}
+        ctx.tx, ctx.group.id, "webhook.removed", ctx.now, actor=ctx.membership.number, facts={"host": host}
     )
-    return Reply(render_ended(Text("Removed:"), verbatim(host)))
+    return Reply(render_ended(Text("Removed:"), verbatim_text(host)))
 
 
-def send_test(ctx: CommandContext[UnitOfWork], command: Test) -> Reply:
+def send_test_event(ctx: CommandContext[UnitOfWork], command: SendTestEvent) -> Reply:
     """Queue a test event for a webhook, replacing earlier tests that failed."""
     webhook, tx = command.webhook, ctx.tx
-    _note_try(ctx, webhook)
-    webhooks.forget_failed(tx, webhook.address, notifications.TEST)
-    outbox.enqueue_message(tx, notifications.TEST, format_timestamp(ctx.now), webhook.address, ctx.now)
+    _log_manual_send(ctx, webhook)
+    webhooks.delete_dead_letters(tx, webhook.address, notifications.TEST_MESSAGE)
+    outbox.enqueue_message(
+        tx, notifications.TEST_MESSAGE, format_timestamp(ctx.now), webhook.address, ctx.now
+    )
     # Suppress the delivery note, which is worded for channels. The list shows the outcome.
-    tx.posts.pop()
-    return render_queued(webhook)
+    tx.queued_messages.pop()
+    return render_queued_reply(webhook)
 
 
-def resend(ctx: CommandContext[UnitOfWork], command: Resend) -> Reply:
+def resend_events(ctx: CommandContext[UnitOfWork], command: ResendEvents) -> Reply:
     """Retry a webhook's undelivered events now."""
     webhook = command.webhook
-    if not webhooks.backlog(ctx.tx, webhook.address).waiting:
+    if not webhooks.get_backlog(ctx.tx, webhook.address).undelivered:
         raise CommandError(Text("Nothing waits to be sent."))
-    _note_try(ctx, webhook)
-    webhooks.send_again(ctx.tx, webhook.address, ctx.now)
-    notifications.check_later(ctx, webhook)
-    return render_queued(webhook)
+    _log_manual_send(ctx, webhook)
+    webhooks.retry_messages(ctx.tx, webhook.address, ctx.now)
+    notifications.schedule_delivery_check(ctx, webhook)
+    return render_queued_reply(webhook)
 
 
-def _note_try(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
+def _log_manual_send(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
     """Log a manual delivery. The daily limit stops even coordinators from flooding a stranger's server.
 
     Raises:
@@ -149,29 +160,49 @@ def _note_try(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
     """
     tx, membership = ctx.tx, ctx.membership
     if recipients.is_paused(tx, ctx.group, webhook.key, ctx.now):
-        raise CommandError(_PAUSED, buttons=(make_details_button(webhook),))
-    if tx.done(ctx.group.id, membership, (TRIED,), get_quota_start(ctx), ctx.now)[0] >= TRIES_A_DAY:
-        raise CommandError(Text("You have tried {n} times today. Go on tomorrow.", n=TRIES_A_DAY))
-    audit.append_entry(tx, ctx.group.id, TRIED, ctx.now, by=membership.number, facts={"host": webhook.host})
+        raise CommandError(_PAUSED, buttons=(make_recipients_button(webhook),))
+    if (
+        tx.count_recent_entries(
+            ctx.group.id, membership, (MANUAL_SEND_AUDIT_KIND,), get_quota_start(ctx), ctx.now
+        )[0]
+        >= MAX_MANUAL_SENDS_PER_DAY
+    ):
+        raise CommandError(
+            Text("You have tried {n} times today. Go on tomorrow.", n=MAX_MANUAL_SENDS_PER_DAY)
+        )
+    audit.append_entry(
+        tx,
+        ctx.group.id,
+        MANUAL_SEND_AUDIT_KIND,
+        ctx.now,
+        actor=membership.number,
+        facts={"host": webhook.host},
+    )
 
 
-def list_webhooks(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_webhooks(ctx: CommandContext[UnitOfWork], command: ListWebhooks) -> Reply:
     """List the group's webhooks with their delivery status, and with buttons for coordinators."""
     blocks: list[Block] = [Heading(Text("Webhooks"))]
-    group_webhooks = webhooks.of_group(ctx.tx, ctx.group.id)
+    group_webhooks = webhooks.list_webhooks(ctx.tx, ctx.group.id)
     for webhook in group_webhooks:
-        backlog = webhooks.backlog(ctx.tx, webhook.address)
+        backlog = webhooks.get_backlog(ctx.tx, webhook.address)
         is_paused = recipients.is_paused(ctx.tx, ctx.group, webhook.key, ctx.now)
         state = _PAUSED if is_paused else format_backlog(backlog)
         blocks.append(Paragraph(with_label(Text("{label}:", label=format_webhook_name(webhook)), state)))
         if ctx.is_coordinator and is_paused:
-            blocks.append(ButtonRow((make_details_button(webhook), *make_webhook_buttons(webhook, Remove))))
+            blocks.append(
+                ButtonRow((make_recipients_button(webhook), *make_webhook_buttons(webhook, RemoveWebhook)))
+            )
         elif ctx.is_coordinator:
             blocks.append(
-                ButtonRow(make_webhook_buttons(webhook, Resend if backlog.waiting else Test, Remove))
+                ButtonRow(
+                    make_webhook_buttons(
+                        webhook, ResendEvents if backlog.undelivered else SendTestEvent, RemoveWebhook
+                    )
+                )
             )
     if not group_webhooks:
         blocks.append(Paragraph(Text("No other tool hears of this group's decisions.")))
     if ctx.is_coordinator:
-        blocks.append(ButtonRow((make_button(Text("Add webhook"), Add.path, ctx.group.id),)))
+        blocks.append(ButtonRow((make_button(Text("Add webhook"), AddWebhook.path, ctx.group.id),)))
     return Reply(tuple(blocks))

@@ -9,12 +9,12 @@ from bot.framework.context import CommandContext
 from bot.models.audit_chain import format_timestamp
 from commands.general.integrations.webhooks.commands import CHECK_JOB
 from commands.general.integrations.webhooks.notifications import (
-    CARRIED_OUT,
-    CHANGED,
-    EVENT,
-    MADE,
-    check_later,
+    DECISION_CHANGED,
+    DECISION_IMPLEMENTED,
+    DECISION_MADE,
+    EVENT_MESSAGE,
     find_public_summary,
+    schedule_delivery_check,
     serialize_decision,
 )
 from storage.account import delivery_log
@@ -38,29 +38,29 @@ def enqueue_decision_events(ctx: CommandContext[UnitOfWork], subject: str) -> No
     if summary is None:  # Other items of the multipart poll have no outcome yet.
         return
     digest = sha256(json.dumps(serialize_decision(summary, group)).encode()).hexdigest()
-    for webhook in webhooks.of_group(tx, group.id):
-        sent = webhooks.heard(tx, webhook.key, short_id)
-        is_new = sent is None and summary.entry.at >= webhook.since
-        is_public = group.was_public(summary.asked_at)
+    for webhook in webhooks.list_webhooks(tx, group.id):
+        sent = webhooks.find_sent_decision(tx, webhook.key, short_id)
+        is_new = sent is None and summary.list_item.created_at >= webhook.created_at
+        is_public = group.was_public(summary.proposed_at)
         if sent.digest == digest if sent else not (is_new or is_public):
             continue
         is_implemented = summary.is_done and not (sent and sent.is_done)
-        kind = MADE if is_new else CARRIED_OUT if is_implemented else CHANGED
-        webhooks.hear(tx, webhook.key, short_id, digest, is_done=summary.is_done)
+        kind = DECISION_MADE if is_new else DECISION_IMPLEMENTED if is_implemented else DECISION_CHANGED
+        webhooks.save_sent_decision(tx, webhook.key, short_id, digest, is_done=summary.is_done)
         outbox.enqueue_message(
-            tx, EVENT, f"{kind} {short_id} {format_timestamp(ctx.now)}", webhook.address, ctx.now
+            tx, EVENT_MESSAGE, f"{kind} {short_id} {format_timestamp(ctx.now)}", webhook.address, ctx.now
         )
-        check_later(ctx, webhook)
+        schedule_delivery_check(ctx, webhook)
 
 
 def check_webhook(ctx: CommandContext[UnitOfWork], key: str) -> None:
     """Notify the coordinators if a webhook keeps failing, or check again later while events are undelivered."""
-    webhook = webhooks.by_key(ctx.tx, key)
+    webhook = webhooks.find_by_key(ctx.tx, key)
     if webhook is None:
         return
-    backlog = webhooks.backlog(ctx.tx, webhook.address)
+    backlog = webhooks.get_backlog(ctx.tx, webhook.address)
     if backlog.is_failing:
         delivery_log.wake_coordinators(ctx.tx, webhook.group_id, ctx.now, urgent=True)
-    elif backlog.waiting:
+    elif backlog.undelivered:
         outbox.cancel_jobs(ctx.tx, CHECK_JOB, webhook.key)
-        check_later(ctx, webhook)
+        schedule_delivery_check(ctx, webhook)

@@ -12,37 +12,39 @@ from bot.framework.feature import SuggestionFilter
 from bot.i18n import Text
 from bot.models.interactions import Suggestion
 from bot.parse.urls import is_public_url
-from commands.general.integrations.webhooks.commands import List
+from commands.general.integrations.webhooks.commands import ListWebhooks
 from commands.general.integrations.webhooks.views import format_webhook_name
 from storage.integrations import webhooks
 from storage.integrations.webhooks import Webhook
 from storage.session import UnitOfWork
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Webhook:
+def get_webhook(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Webhook:
     """Return the webhook with this host, URL or number, or with this key if `is_key` is true.
 
     Raises:
         CommandError: No webhook matches, or several do.
     """
-    host = (urlsplit(typed).hostname or "") if is_public_url(typed) else typed.casefold().rstrip(".")
-    group_webhooks = webhooks.of_group(ctx.tx, ctx.group.id)
+    host = (urlsplit(text).hostname or "") if is_public_url(text) else text.casefold().rstrip(".")
+    group_webhooks = webhooks.list_webhooks(ctx.tx, ctx.group.id)
     matches = [
         webhook
         for webhook in group_webhooks
-        if (webhook.key == typed if is_key else host in (webhook.host, str(webhook.number)))
+        if (webhook.key == text if is_key else host in (webhook.host, str(webhook.number)))
     ]
     if len(matches) != 1:
-        list_button = make_button(Text("Webhooks"), List.path, ctx.group.id)
+        list_button = make_button(Text("Webhooks"), ListWebhooks.path, ctx.group.id)
         raise not_found(Text("Which webhook do you mean? Write its number."), list_button)
     return matches[0]
 
 
-def suggest(ctx: CommandContext[UnitOfWork], typed: str, suits: SuggestionFilter) -> Sequence[Suggestion]:
+def suggest_webhooks(
+    ctx: CommandContext[UnitOfWork], text: str, is_eligible: SuggestionFilter
+) -> Sequence[Suggestion]:
     """Suggest the group's webhooks whose host contains the text."""
-    group_webhooks = webhooks.of_group(ctx.tx, ctx.group.id)
+    group_webhooks = webhooks.list_webhooks(ctx.tx, ctx.group.id)
     return [
         Suggestion(str(webhook.number), format_webhook_name(webhook))
         for webhook in group_webhooks
-        if typed.casefold() in webhook.host
+        if text.casefold() in webhook.host
     ]

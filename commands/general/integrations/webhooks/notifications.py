@@ -25,7 +25,7 @@ from bot.models.webhooks import WebhookRequest
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import with_group_name, with_label
 from bot.system import generate_key
-from commands.general.integrations.webhooks.commands import CHECK_JOB, Remove, Resend
+from commands.general.integrations.webhooks.commands import CHECK_JOB, RemoveWebhook, ResendEvents
 from commands.general.integrations.webhooks.views import (
     format_added_notice,
     format_backlog,
@@ -38,34 +38,38 @@ from storage.integrations.webhooks import Webhook
 from storage.members import people
 from storage.session import UnitOfWork
 
-EVENT: Final = "webhook event"
+EVENT_MESSAGE: Final = "webhook event"
 """The message kind of an event. Its subject is the event type, the decision's short id and a timestamp."""
-TEST: Final = "webhook test"
+TEST_MESSAGE: Final = "webhook test"
 """The message kind of a test event. Its subject is a timestamp."""
-MADE, CHANGED, CARRIED_OUT = "decision.made", "decision.changed", "decision.carried_out"
-CHECK_AFTER: Final = timedelta(hours=1)
+DECISION_MADE, DECISION_CHANGED, DECISION_IMPLEMENTED = (
+    "decision.made",
+    "decision.changed",
+    "decision.carried_out",
+)
+CHECK_DELAY: Final = timedelta(hours=1)
 
 
-ADDED: Final = "webhook added"
+ADDED_MESSAGE: Final = "webhook added"
 """The message kind that announces a new webhook in the group's channels."""
 
 
 def find_public_summary(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, short: str, at: datetime
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, short_id: str, now: datetime
 ) -> DecisionSummary | None:
     """Return the summary of a decision as the public would see it, or None if there is none yet."""
     request = Request("", SystemActor.PUBLIC, ChannelRef("", "", ""), RequestSource.PAGE)
     ctx = CommandContext(
         tx=tx,
-        now=at,
+        now=now,
         request=request,
-        person=Person(None, ""),
-        locale=group.reader,
+        person_id=Person(None, ""),
+        locale=group.locale,
         generate_key=generate_key,
         registry=registry,
         group_or_none=group,
     )
-    summaries = (summarize(ctx, short) for summarize in registry.get_hooks(hooks.decision_summary))
+    summaries = (summarize(ctx, short_id) for summarize in registry.get_hooks(hooks.decision_summary))
     return next(filter(None, summaries), None)
 
 
@@ -73,46 +77,46 @@ def serialize_decision(decision: DecisionSummary, group: Group) -> dict[str, Any
     """Return a decision's fields for an event. `title` and `summary` are the same as in the Atom feed."""
 
     def format_plain(text: LazyText) -> str:
-        return format_text(text, group.reader, PlainMarkup())
+        return format_text(text, group.locale, PlainMarkup())
 
     return {
-        "title": f"{decision.entry.id} {format_plain(decision.entry.title)}",
-        "summary": format_plain(decision.entry.text),
-        "decision": decision.entry.id,
+        "title": f"{decision.list_item.short_id} {format_plain(decision.list_item.title)}",
+        "summary": format_plain(decision.list_item.text),
+        "decision": decision.list_item.short_id,
         "poll": decision.poll,
         "adopted": decision.adopted,
-        "progress": decision.progress,
-        "parts": dict(decision.parts),
+        "progress": decision.implementation_status,
+        "parts": dict(decision.item_statuses),
     }
 
 
-def event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the HTTP request for a decision event, or return None if the webhook was removed."""
-    webhook, web = _receiver(context), context.registry.web
+    webhook, web = _find_webhook(context), context.registry.web
     if webhook is None:
         return None
     kind, short_id, timestamp = context.subject.split()
     group = people.get_group(context.tx, webhook.group_id)
     summary = find_public_summary(context.registry, context.tx, group, short_id, context.now)
     assert summary is not None, "a decision is never deleted"
-    link = f"{web.url if web else ''}/{group.address or f'group-{group.id}'}/{short_id}"
-    updated = f"{summary.entry.at:%Y-%m-%dT%H:%M:%SZ}"
-    entry = {"id": f"{link}#{updated}", "updated": updated, "link": link if group.address else None}
-    return _request(context, webhook, kind, timestamp, entry | serialize_decision(summary, group))
+    link = f"{web.url if web else ''}/{group.slug or f'group-{group.id}'}/{short_id}"
+    updated = f"{summary.list_item.created_at:%Y-%m-%dT%H:%M:%SZ}"
+    entry = {"id": f"{link}#{updated}", "updated": updated, "link": link if group.slug else None}
+    return _render_request(context, webhook, kind, timestamp, entry | serialize_decision(summary, group))
 
 
-def test(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_test_event(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the HTTP request for a test event, or return None if the webhook was removed."""
-    webhook = _receiver(context)
-    return None if webhook is None else _request(context, webhook, "webhook.test", context.subject, {})
+    webhook = _find_webhook(context)
+    return None if webhook is None else _render_request(context, webhook, "webhook.test", context.subject, {})
 
 
-def _receiver(context: MessageContext[UnitOfWork]) -> Webhook | None:
-    return webhooks.by_key(context.tx, ChannelRef.parse(context.address).channel)
+def _find_webhook(context: MessageContext[UnitOfWork]) -> Webhook | None:
+    return webhooks.find_by_key(context.tx, ChannelRef.parse(context.address).channel)
 
 
-def _request(
-    context: MessageContext[UnitOfWork], webhook: Webhook, kind: str, moment: str, data: dict[str, Any]
+def _render_request(
+    context: MessageContext[UnitOfWork], webhook: Webhook, kind: str, timestamp: str, data: dict[str, Any]
 ) -> MessageContent:
     """Render an event as a message that carries an HTTP request.
 
@@ -120,18 +124,18 @@ def _request(
     the coordinators are notified.
     """
     group, web = people.get_group(context.tx, webhook.group_id), context.registry.web
-    url, _, secret = (web.secret(context.tx, webhook.key) if web else "").partition(" ")
+    url, _, secret = (web.read_secret(context.tx, webhook.key) if web else "").partition(" ")
     description = _make_inert(
         " ".join(filter(None, (f"{group.name}:", data.get("title", kind), data.get("summary"))))
     )
     text = " ".join(filter(None, (description, data.get("link"))))
     body = json.dumps(
-        {"type": kind, "timestamp": moment, "text": text, "data": {"author": group.name, **data}}
+        {"type": kind, "timestamp": timestamp, "text": text, "data": {"author": group.name, **data}}
     )
-    since = datetime.fromisoformat(moment) if data else None
+    since = datetime.fromisoformat(timestamp) if data else None
     is_paused = recipients.is_paused(context.tx, group, webhook.key, context.now)
     request = WebhookRequest(url, secret, body, since, is_paused)
-    return MessageContent((), group.reader, webhook=request if secret else None)
+    return MessageContent((), group.locale, webhook=request if secret else None)
 
 
 def _make_inert(text: str) -> str:
@@ -139,26 +143,26 @@ def _make_inert(text: str) -> str:
     return text.replace("<", "‹").replace(">", "›").replace("@", "@\u200b").replace("](", "]\u200b(")
 
 
-def check_later(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
+def schedule_delivery_check(ctx: CommandContext[UnitOfWork], webhook: Webhook) -> None:
     """Schedule the job that notifies the coordinators if the webhook keeps failing."""
-    outbox.schedule_job(ctx.tx, CHECK_JOB, webhook.key, ctx.now + CHECK_AFTER)
+    outbox.schedule_job(ctx.tx, CHECK_JOB, webhook.key, ctx.now + CHECK_DELAY)
 
 
-def added_post(context: MessageContext[UnitOfWork]) -> MessageContent | None:
+def render_added_notice(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render the channel message that announces a new webhook, or return None if it was removed."""
-    webhook = webhooks.by_key(context.tx, context.subject)
+    webhook = webhooks.find_by_key(context.tx, context.subject)
     if webhook is None:
         return None
     return MessageContent(
-        (Paragraph(format_added_notice(webhook)),), people.get_group(context.tx, webhook.group_id).reader
+        (Paragraph(format_added_notice(webhook)),), people.get_group(context.tx, webhook.group_id).locale
     )
 
 
-def failing(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield an item for each failing webhook that is not paused, in the groups that the caller coordinates."""
-    for group in groups.list_for_person(ctx.tx, ctx.person.id or 0):
-        for webhook in webhooks.of_group(ctx.tx, group.id) if group.coordinates else ():
-            backlog = webhooks.backlog(ctx.tx, webhook.address)
+    for group in groups.list_for_person(ctx.tx, ctx.person_id.id or 0):
+        for webhook in webhooks.list_webhooks(ctx.tx, group.id) if group.is_coordinator else ():
+            backlog = webhooks.get_backlog(ctx.tx, webhook.address)
             if backlog.is_failing and not recipients.is_paused(
                 ctx.tx, people.get_group(ctx.tx, group.id), webhook.key, ctx.now
             ):
@@ -167,5 +171,8 @@ def failing(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 text = with_group_name(other_group_name, with_label(problem, format_backlog(backlog)))
                 details = make_button(Text("Details"), "webhook", group.id)
                 yield InboxItem(
-                    text, make_webhook_buttons(webhook, Resend, Remove), trouble=True, page=details
+                    text,
+                    make_webhook_buttons(webhook, ResendEvents, RemoveWebhook),
+                    is_problem=True,
+                    page=details,
                 )

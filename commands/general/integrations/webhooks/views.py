@@ -5,8 +5,13 @@ from __future__ import annotations
 from bot.blocks import Button, make_button
 from bot.i18n import Code, LazyText, Plural, Text
 from bot.models.interactions import Reply
-from commands.general.integrations.webhooks.commands import List, Remove, Resend, Test
-from storage.integrations.webhooks import Backlog, Webhook
+from commands.general.integrations.webhooks.commands import (
+    ListWebhooks,
+    RemoveWebhook,
+    ResendEvents,
+    SendTestEvent,
+)
+from storage.integrations.webhooks import Webhook, WebhookBacklog
 
 
 def format_added_notice(webhook: Webhook) -> Text:
@@ -16,13 +21,13 @@ def format_added_notice(webhook: Webhook) -> Text:
     )
 
 
-def render_queued(webhook: Webhook) -> Reply:
+def render_queued_reply(webhook: Webhook) -> Reply:
     """Render the reply that a delivery is queued, with a button to check whether it arrived."""
-    list_button = make_button(Text("Did it arrive?"), List.path, webhook.group_id)
-    return Reply.of(Text("It is on its way to {channel}.", channel=Code(webhook.host)), list_button)
+    list_button = make_button(Text("Did it arrive?"), ListWebhooks.path, webhook.group_id)
+    return Reply.from_text(Text("It is on its way to {channel}.", channel=Code(webhook.host)), list_button)
 
 
-def make_details_button(webhook: Webhook) -> Button:
+def make_recipients_button(webhook: Webhook) -> Button:
     """Make the button that lists the outside recipients, where a paused webhook can be resumed."""
     return make_button(Text("Details"), "recipient list", webhook.group_id)
 
@@ -32,17 +37,19 @@ def format_webhook_name(webhook: Webhook) -> LazyText:
     return Text("{number}. {label}", number=webhook.number, label=webhook.host)
 
 
-def format_backlog(backlog: Backlog) -> LazyText:
+def format_backlog(backlog: WebhookBacklog) -> LazyText:
     """Describe how many events are undelivered, and whether delivery is still being retried."""
-    if not backlog.waiting:
+    if not backlog.undelivered:
         return Text("Nothing waits to be sent.")
-    waiting = Plural("{n} message has not arrived.", "{n} messages have not arrived.", n=backlog.waiting)
-    if backlog.trouble:
-        return Text("{waiting} I have stopped trying: {why}.", waiting=waiting, why=Code(backlog.trouble))
+    waiting = Plural("{n} message has not arrived.", "{n} messages have not arrived.", n=backlog.undelivered)
+    if backlog.failure:
+        return Text("{waiting} I have stopped trying: {why}.", waiting=waiting, why=Code(backlog.failure))
     return Text("{waiting} I keep trying.", waiting=waiting)
 
 
-def make_webhook_buttons(webhook: Webhook, *commands: type[Test | Resend | Remove]) -> tuple[Button, ...]:
+def make_webhook_buttons(
+    webhook: Webhook, *commands: type[SendTestEvent | ResendEvents | RemoveWebhook]
+) -> tuple[Button, ...]:
     """Make one button for each of the given commands, acting on this webhook."""
     return tuple(
         make_button(command.title, command.path, webhook.group_id, webhook=webhook.key)

@@ -14,34 +14,34 @@ from bot.framework.buttons import make_inverse_buttons
 from bot.framework.context import CommandContext
 from bot.framework.error_replies import no_group_error
 from bot.framework.events import MembersChanged
-from bot.framework.signature import GROUP, UNDO
+from bot.framework.signature import GROUP_PARAM, UNDO_FLAG
 from bot.i18n import ShortDay, Text
 from bot.models.interactions import Reply, RequestSource
 from bot.models.members import GroupStatus
-from commands.general.members.commands import Away, Back
+from commands.general.members.commands import EndAbsence, SetAbsence
 from commands.general.members.handlers.changes import log_member_event
 from commands.general.members.lookup import get_member
-from commands.general.members.rules import Span, taken_back, united, without
+from commands.general.members.rules import TimeSpan, add_span, extend_to_midnight, subtract_span
 from commands.general.members.views import members as views
 from storage.groups import groups
 from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-LONGEST = timedelta(days=366)
-MOST = 20
+MAX_DURATION = timedelta(days=366)
+MAX_ABSENCES = 20
 """The number of current and future absences that one member can have."""
-OTHERS = 3
+MAX_GROUP_BUTTONS = 3
 """The number of buttons that repeat a change in the caller's other groups."""
 
 
-def away(ctx: CommandContext[UnitOfWork], command: Away) -> Reply:
+def set_absence(ctx: CommandContext[UnitOfWork], command: SetAbsence) -> Reply:
     """Add an absence, shorten one, or with `back` remove a time span from a member's absences.
 
     Outside a group it applies to all of the caller's groups. Only a coordinator can do it for somebody else.
     """
     if ctx.group_or_none is None:
-        return _in_all_groups(ctx, lambda group_ctx: away(group_ctx, command))
+        return _run_in_all_groups(ctx, lambda group_ctx: set_absence(group_ctx, command))
     member = get_member(ctx, command.who)
     is_own = member.id == ctx.membership.id
     if not is_own and not ctx.is_coordinator:
@@ -49,7 +49,7 @@ def away(ctx: CommandContext[UnitOfWork], command: Away) -> Reply:
     # Ending an absence voids the alternate's secret vote, and starting one stops reminders.
     if not is_own:
         offices.require_not_involved(ctx, member)
-    timezone = ctx.locale.zone
+    timezone = ctx.locale.timezone
     since = command.since or start_of_day(ctx.now, timezone)
     span = since, command.until
     if span[1] <= ctx.now:
@@ -60,41 +60,44 @@ def away(ctx: CommandContext[UnitOfWork], command: Away) -> Reply:
         raise invalid_argument(
             "until", Text("{until} is before {since}.", until=ShortDay(span[1]), since=ShortDay(span[0]))
         )
-    if span[1] - span[0] > LONGEST:
+    if span[1] - span[0] > MAX_DURATION:
         raise invalid_argument("until", Text("That is longer than a year. Become an observer meanwhile."))
-    before = memberships.away(ctx.tx, member.id, ctx.now)
-    after = _changed(before, command, span, ctx.now, timezone)
+    before = memberships.list_absences(ctx.tx, member.id, ctx.now)
+    after = _apply_change(before, command, span, ctx.now, timezone)
     if after == before:
         if command.back:
             raise CommandError(Text("You are here in that time."))
-        return replace(views.away(before, "" if is_own else member.name, ctx.now, ()), why=ErrorCode.CONFLICT)
-    if len(after) > MOST:
-        raise CommandError(Text("I can keep {most} absences at most.", most=MOST))
-    memberships.set_away(ctx.tx, member.id, ctx.now, after)
+        return replace(
+            views.render_absences(before, "" if is_own else member.name, ctx.now, ()),
+            error_code=ErrorCode.CONFLICT,
+        )
+    if len(after) > MAX_ABSENCES:
+        raise CommandError(Text("I can keep {most} absences at most.", most=MAX_ABSENCES))
+    memberships.set_absences(ctx.tx, member.id, ctx.now, after)
     personal = {"since": span[0].isoformat(), "until": span[1].isoformat()}
     log_member_event(
         ctx, "member.away", member.number, {"state": "here" if command.back else "away"}, personal
     )
     consequences = ctx.emit(MembersChanged((member.number,)))
-    name, buttons = "" if is_own else member.name, _undo(ctx, member, before, after, is_own)
+    name, buttons = "" if is_own else member.name, _make_undo_buttons(ctx, member, before, after, is_own)
     if is_own:
-        buttons += tuple(islice(_for_other_groups(ctx, span, back=command.back), OTHERS))
-    return views.away(after, name, ctx.now, consequences, *buttons)
+        buttons += tuple(islice(_make_other_group_buttons(ctx, span, back=command.back), MAX_GROUP_BUTTONS))
+    return views.render_absences(after, name, ctx.now, consequences, *buttons)
 
 
-def back(ctx: CommandContext[UnitOfWork], command: Back) -> Reply:
+def end_absence(ctx: CommandContext[UnitOfWork], command: EndAbsence) -> Reply:
     """End the caller's current absence, or else cancel their next one."""
     if ctx.group_or_none is None:
-        return _in_all_groups(ctx, lambda group_ctx: back(group_ctx, command))
-    spans = memberships.away(ctx.tx, ctx.membership.id, ctx.now)
+        return _run_in_all_groups(ctx, lambda group_ctx: end_absence(group_ctx, command))
+    spans = memberships.list_absences(ctx.tx, ctx.membership.id, ctx.now)
     if not spans:
         raise CommandError(Text("You are here already."))
     since, until = spans[0]
-    return away(ctx, Away(since=since, until=until, back=True))
+    return set_absence(ctx, SetAbsence(since=since, until=until, back=True))
 
 
-def _in_all_groups(
-    ctx: CommandContext[UnitOfWork], say: Callable[[CommandContext[UnitOfWork]], Reply]
+def _run_in_all_groups(
+    ctx: CommandContext[UnitOfWork], handler: Callable[[CommandContext[UnitOfWork]], Reply]
 ) -> Reply:
     """Run a handler in each of the caller's groups and merge the replies.
 
@@ -103,104 +106,120 @@ def _in_all_groups(
     last_error = no_group_error(ctx, "")
     blocks: dict[Block, None] = {}
     undo_buttons: set[Button | None] = set()
-    for group_context in groups.contexts_of(ctx.tx, ctx.account, ctx.person.id):
+    for group_context in groups.iter_contexts(ctx.tx, ctx.account, ctx.person_id.id):
         try:
             # Use the same time zone in every group.
-            reply = say(replace(ctx.within(group_context), locale=ctx.locale))
+            reply = handler(replace(ctx.for_group(group_context), locale=ctx.locale))
         except CommandError as error:
             last_error = error
             continue
         blocks |= dict.fromkeys(block for block in reply.blocks if not isinstance(block, ButtonRow))
-        undo_buttons.add(_everywhere(reply.blocks))
+        undo_buttons.add(_find_groupless_undo(reply.blocks))
     if not blocks:
         raise last_error
     undo = undo_buttons.pop() if len(undo_buttons) == 1 else None
     return Reply((*blocks, ButtonRow((undo,))) if undo else tuple(blocks))
 
 
-def _everywhere(blocks: Sequence[Block]) -> Button | None:
+def _find_groupless_undo(blocks: Sequence[Block]) -> Button | None:
     """Return the Undo button among the blocks, without its group parameter."""
     buttons = (button for block in blocks if isinstance(block, ButtonRow) for button in block.buttons)
-    undo = next((candidate for candidate in buttons if (UNDO, "yes") in candidate.values), None)
-    return undo and replace(undo, values=tuple(value for value in undo.values if value[0] != GROUP))
+    undo = next((candidate for candidate in buttons if (UNDO_FLAG, "yes") in candidate.values), None)
+    return undo and replace(undo, values=tuple(value for value in undo.values if value[0] != GROUP_PARAM))
 
 
-def present_absence(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def show_absences(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Show the caller's absences when the command has no arguments.
 
     Returns:
         None, so that the form opens, if there are no absences or a button was clicked.
     """
     if (
-        ctx.request.source is not RequestSource.PRESS
+        ctx.request.source is not RequestSource.CLICK
         and ctx.group_or_none is None
         and ctx.request.channel.is_private
     ):
-        group_contexts = groups.contexts_of(ctx.tx, ctx.account, ctx.person.id)
+        group_contexts = groups.iter_contexts(ctx.tx, ctx.account, ctx.person_id.id)
         replies = [
-            reply for group_context in group_contexts if (reply := present_absence(ctx.within(group_context)))
+            reply
+            for group_context in group_contexts
+            if (reply := show_absences(ctx.for_group(group_context)))
         ]
         blocks = dict.fromkeys(block for reply in replies for block in reply.blocks[:-1])
-        private_buttons = Button(Text("I am back"), Back.path), Button(Text("Change"), Away.path)
+        private_buttons = Button(Text("I am back"), EndAbsence.path), Button(Text("Change"), SetAbsence.path)
         return Reply((*blocks, ButtonRow(private_buttons))) if blocks else None
     if (
-        ctx.request.source is RequestSource.PRESS
+        ctx.request.source is RequestSource.CLICK
         or ctx.group_or_none is None
         or ctx.membership_or_none is None
     ):
         return None
-    spans = memberships.away(ctx.tx, ctx.membership.id, ctx.now)
+    spans = memberships.list_absences(ctx.tx, ctx.membership.id, ctx.now)
     group_id = ctx.group.id
     buttons = (
-        make_button(Text("I am back"), Back.path, group_id),
-        make_button(Text("Change"), Away.path, group_id),
+        make_button(Text("I am back"), EndAbsence.path, group_id),
+        make_button(Text("Change"), SetAbsence.path, group_id),
     )
-    return views.away(spans, "", ctx.now, (), *buttons) if spans else None
+    return views.render_absences(spans, "", ctx.now, (), *buttons) if spans else None
 
 
-def _changed(before: list[Span], command: Away, span: Span, at: datetime, zone: str) -> list[Span]:
+def _apply_change(
+    before: list[TimeSpan], command: SetAbsence, span: TimeSpan, now: datetime, timezone: str
+) -> list[TimeSpan]:
     """Return the absences after the command. An end date within a current or future absence shortens that absence."""
     if command.back:
-        return without(before, taken_back(span, zone))
+        return subtract_span(before, extend_to_midnight(span, timezone))
     since, until = span
     longer = next((absence for absence in before if absence[0] <= until < absence[1]), None)
-    if longer is not None and (command.since is None or max(since, at) == max(longer[0], at)):
-        return without(before, (until, longer[1]))
-    return united(before, span)
+    if longer is not None and (command.since is None or max(since, now) == max(longer[0], now)):
+        return subtract_span(before, (until, longer[1]))
+    return add_span(before, span)
 
 
-def _for_other_groups(ctx: CommandContext[UnitOfWork], span: Span, *, back: bool) -> Iterator[Button]:
+def _make_other_group_buttons(
+    ctx: CommandContext[UnitOfWork], span: TimeSpan, *, back: bool
+) -> Iterator[Button]:
     """Yield buttons that repeat a change in the caller's other groups, since an absence seldom concerns just one."""
-    assert ctx.person.id is not None, "who has a seat"
-    values = {"since": _typed(span[0]), "until": _typed(span[1])} | ({"back": "yes"} if back else {})
-    for group in groups.list_for_person(ctx.tx, ctx.person.id):
-        member = memberships.find_latest(ctx.tx, group.id, ctx.person.id)
-        before = memberships.away(ctx.tx, member.id, ctx.now) if member else []
-        after = without(before, taken_back(span, ctx.locale.zone)) if back else united(before, span)
-        is_other = group.id != ctx.group.id and group.stage is not GroupStatus.CLOSED and group.is_present
+    assert ctx.person_id.id is not None, "who has a seat"
+    values = {"since": _format_argument(span[0]), "until": _format_argument(span[1])} | (
+        {"back": "yes"} if back else {}
+    )
+    for group in groups.list_for_person(ctx.tx, ctx.person_id.id):
+        member = memberships.find_latest(ctx.tx, group.id, ctx.person_id.id)
+        before = memberships.list_absences(ctx.tx, member.id, ctx.now) if member else []
+        after = (
+            subtract_span(before, extend_to_midnight(span, ctx.locale.timezone))
+            if back
+            else add_span(before, span)
+        )
+        is_other = group.id != ctx.group.id and group.status is not GroupStatus.CLOSED and group.is_active
         if is_other and after != before:
-            yield make_button(Text("Also in {group}", group=group.name), Away.path, group.id, **values)
+            yield make_button(Text("Also in {group}", group=group.name), SetAbsence.path, group.id, **values)
 
 
-def _typed(moment: datetime) -> str:
-    return f"{moment:%Y-%m-%dT%H:%MZ}"
+def _format_argument(value: datetime) -> str:
+    return f"{value:%Y-%m-%dT%H:%MZ}"
 
 
-def _undo(
-    ctx: CommandContext[UnitOfWork], seat: Member, before: list[Span], after: list[Span], own: bool
+def _make_undo_buttons(
+    ctx: CommandContext[UnitOfWork],
+    member: Member,
+    before: list[TimeSpan],
+    after: list[TimeSpan],
+    is_own: bool,
 ) -> tuple[Button, ...]:
     """Return the button that reverses the change, or nothing if more than one span was added or removed."""
-    added, removed = _only_in(after, before), _only_in(before, after)
+    added, removed = _subtract_all(after, before), _subtract_all(before, after)
     if len(added) + len(removed) != 1:
         return ()
-    since, until = map(_typed, (*added, *removed)[0])
-    payload = ctx.group.mark if own else seat.mark
+    since, until = map(_format_argument, (*added, *removed)[0])
+    payload = ctx.group.button_payload if is_own else member.button_payload
     return make_inverse_buttons(
-        Away.path, *payload, ("since", since), ("until", until), *((("back", "yes"),) if added else ())
+        SetAbsence.path, *payload, ("since", since), ("until", until), *((("back", "yes"),) if added else ())
     )
 
 
-def _only_in(spans: list[Span], others: list[Span]) -> list[Span]:
+def _subtract_all(spans: list[TimeSpan], others: list[TimeSpan]) -> list[TimeSpan]:
     for other in others:
-        spans = without(spans, other)
+        spans = subtract_span(spans, other)
     return spans

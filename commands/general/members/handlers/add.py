@@ -15,13 +15,13 @@ from bot.framework.member_events import RoleMappingAdded
 from bot.framework.params import PersonRef
 from bot.i18n import Text
 from bot.models.interactions import Form, Reply, UserGroup, UserGroupFailure
-from bot.models.members import Role, higher
-from bot.rendering.role_labels import terms_ended, with_term
-from commands.general.members.commands import STAKEHOLDER, Add
+from bot.models.members import Role, get_effective_role
+from bot.rendering.role_labels import format_ended_terms, with_term
+from commands.general.members.commands import STAKEHOLDER_ENTITY, AddMembers
 from commands.general.members.handlers import changes
-from commands.general.members.handlers.admission import same_names
-from commands.general.members.lookup import seat_before
-from commands.general.members.models import MembershipRequest
+from commands.general.members.handlers.admission import render_namesake_questions
+from commands.general.members.lookup import find_latest_membership
+from commands.general.members.models import MembershipSpec
 from commands.general.members.views import members as views
 from storage.account import delivery_log, erased_accounts
 from storage.groups import groups
@@ -31,7 +31,7 @@ from storage.members.terms_of_office import Office
 from storage.session import UnitOfWork
 
 
-def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
+def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
     """Add the named people, or the holders of a platform role or user group, as members.
 
     A platform role is also mapped, so that its future holders become members. If a term is given, existing
@@ -39,8 +39,12 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     """
     if not command.vote and command.role.rank < Role.FACILITATOR.rank:
         raise invalid_argument("vote", Text("Only a facilitator or coordinator can be without a vote."))
-    platform_role = command.who if isinstance(command.who, UserGroup) and command.who.mark else None
-    term_ends_at = terms_of_office.wanted_end(command.until, command.role, ctx.locale.zone, ctx.now)
+    platform_role = (
+        command.who if isinstance(command.who, UserGroup) and command.who.platform_role_id else None
+    )
+    term_ends_at = terms_of_office.validate_term_end(
+        command.until, command.role, ctx.locale.timezone, ctx.now
+    )
     if platform_role is not None:
         offices.require_can_appoint(ctx, command.role)
     if platform_role is not None and term_ends_at is not None:
@@ -50,44 +54,50 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
     if (
         platform_role is not None
         and command.stakeholder is None
-        and (ctx.group.follows or not platform_role.accounts)
+        and (ctx.group.role_sync_mode or not platform_role.accounts)
     ):
         name = platform_role.name.removeprefix("@") if command.role is Role.MEMBER else ""
         return Reply(tuple(map(Paragraph, ctx.emit(RoleMappingAdded(platform_role, name, command.role)))))
     stakeholder = command.stakeholder if command.vote else None
-    spec = MembershipRequest(
+    spec = MembershipSpec(
         stakeholder,
         command.role,
         command.region,
         command.affiliation,
         command.vote,
-        platform_role.mark if platform_role else "",
+        platform_role.platform_role_id if platform_role else "",
         term_ends_at,
     )
     left_out: list[str] = []
     user_group_name, unread_count = "", 0
     if isinstance(command.who, UserGroup):
-        user_group_name, unread_count = command.who.name, command.who.unsure
-        persons = everybody(ctx, command.who, left_out)
+        user_group_name, unread_count = command.who.name, command.who.unknown_count
+        persons = resolve_user_group(ctx, command.who, left_out)
     else:
         persons = [*command.who] if isinstance(command.who, tuple) else [command.who]
         for person in persons:
-            if (reason := why_not_account(ctx, person.account, person.name)) is not None:
+            if (reason := explain_unusable_account(ctx, person.account, person.name)) is not None:
                 raise invalid_argument("who", reason)
-        member = seat_before(ctx, persons[0]) if len(persons) == 1 else None
-        if member is not None and has_all(member, spec) and not (term_ends_at and is_changed(member, spec)):
-            raise CommandError(views.is_member(member))
-    changes.require_free_seats(ctx, coming((seat_before(ctx, person), spec) for person in persons))
+        member = find_latest_membership(ctx, persons[0]) if len(persons) == 1 else None
+        if (
+            member is not None
+            and is_already_added(member, spec)
+            and not (term_ends_at and needs_update(member, spec))
+        ):
+            raise CommandError(views.format_member_status(member))
+    changes.require_free_seats(
+        ctx, list_seat_demands((find_latest_membership(ctx, person), spec) for person in persons)
+    )
     changed: dict[int, str] = {}
     added: dict[int, str] = {}
     existing: dict[int, str] = {}
     for person in persons:
-        previous = seat_before(ctx, person)
-        if term_ends_at and previous is not None and is_changed(previous, spec):
-            update(ctx, previous, spec)
+        previous = find_latest_membership(ctx, person)
+        if term_ends_at and previous is not None and needs_update(previous, spec):
+            update_member(ctx, previous, spec)
             changed[previous.number] = previous.name
-        if previous is None or not has_all(previous, spec):
-            number = give_seat(ctx, person, previous, spec, via=user_group_name)
+        if previous is None or not is_already_added(previous, spec):
+            number = add_member(ctx, person, previous, spec, user_group_name=user_group_name)
             added[number] = previous.name if previous else person.name
         # Otherwise this is another account of a person who was just added.
         elif previous.number not in added | changed:
@@ -97,29 +107,33 @@ def add(ctx: CommandContext[UnitOfWork], command: Add) -> Reply:
         ctx.emit(RoleMappingAdded(platform_role, stakeholder.name if stakeholder else "", command.role))
     is_plain_member = spec.role is Role.MEMBER and term_ends_at is None
     role_label = (
-        None if is_plain_member else with_term(views.in_words(spec.role, votes=spec.votes), term_ends_at)
+        None
+        if is_plain_member
+        else with_term(views.format_role_and_vote(spec.role, can_vote=spec.can_vote), term_ends_at)
     )
-    reply = views.added(
+    reply = views.render_added(
         [*added.values()],
         [*existing.values()],
         stakeholder=stakeholder,
         left_out=left_out,
-        unsure=unread_count,
-        role=role_label,
+        unread_count=unread_count,
+        role_label=role_label,
         changed=[*changed.values()],
-        release=release_offer(ctx) if term_ends_at else (),
+        expiry_offer=render_expiry_offer(ctx) if term_ends_at else (),
     )
-    return replace(reply, blocks=(*reply.blocks, *same_names(ctx, added)))
+    return replace(reply, blocks=(*reply.blocks, *render_namesake_questions(ctx, added)))
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_add_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Remove the stakeholder group field from the form if the group has no stakeholder groups."""
     if groups.list_open_stakeholders(ctx.tx, ctx.group.id):
         return form
-    return replace(form, fields=tuple(field for field in form.fields if field.name != STAKEHOLDER))
+    return replace(form, fields=tuple(field for field in form.fields if field.name != STAKEHOLDER_ENTITY))
 
 
-def everybody(ctx: CommandContext[UnitOfWork], group: UserGroup, left_out: list[str]) -> list[PersonRef]:
+def resolve_user_group(
+    ctx: CommandContext[UnitOfWork], user_group: UserGroup, left_out: list[str]
+) -> list[PersonRef]:
     """Return the people in a user group, under their stored names or else their names on the platform.
 
     The names of bots and of people who erased their data are appended to `left_out` instead.
@@ -127,87 +141,96 @@ def everybody(ctx: CommandContext[UnitOfWork], group: UserGroup, left_out: list[
     Raises:
         CommandError: The platform did not say who is in the user group.
     """
-    if group.unread is not None:
-        code = ErrorCode.NOT_FOUND if group.unread is UserGroupFailure.GONE else ErrorCode.CONFLICT
-        raise CommandError(views.unread_words(group.unread, group.name, group.lacks), code)
-    left_out += group.left_out
+    if user_group.failure is not None:
+        code = ErrorCode.NOT_FOUND if user_group.failure is UserGroupFailure.DELETED else ErrorCode.CONFLICT
+        raise CommandError(
+            views.explain_user_group_failure(
+                user_group.failure, user_group.name, user_group.missing_permission
+            ),
+            code,
+        )
+    left_out += user_group.excluded_names
     persons = []
-    erased = erased_accounts.among(ctx.tx, group.accounts)
-    for account, name in group.accounts.items():
+    erased = erased_accounts.filter_erased(ctx.tx, user_group.accounts)
+    for account, name in user_group.accounts.items():
         person_id = people.find_person_id(ctx.tx, account)
-        known_name = "" if person_id is None else people.name_of(ctx.tx, person_id)
+        known_name = "" if person_id is None else people.get_person_name(ctx.tx, person_id)
         person = PersonRef(known_name or name, account, person_id)
-        if account in erased and seat_before(ctx, person) is None:
+        if account in erased and find_latest_membership(ctx, person) is None:
             left_out.append(name)
         else:
             persons.append(person)
     return persons
 
 
-def has_all(seat: Member, wish: MembershipRequest) -> bool:
+def is_already_added(member: Member, spec: MembershipSpec) -> bool:
     """Return whether adding this member again would give them nothing.
 
     A voting member who has no stakeholder group can still be given one.
     """
-    if seat.until is not None:
+    if member.ended_at is not None:
         return False
-    return seat.stakeholder_id is not None or seat.pending or not seat.votes or wish.stakeholder is None
+    return (
+        member.stakeholder_id is not None or member.pending or not member.can_vote or spec.stakeholder is None
+    )
 
 
-def position_of(seat: Member, wish: MembershipRequest) -> Office:
+def merge_office(member: Member, spec: MembershipSpec) -> Office:
     """Return a member's office after applying a spec. The role is never lowered, and a term belongs to its role."""
-    role = higher(seat.role, wish.role)
+    role = get_effective_role(member.role, spec.role)
     if role is Role.OBSERVER:
         return Office(role)
-    return Office(role, wish.until or (seat.term_until if role is seat.role else None), seat.votes)
+    return Office(
+        role, spec.term_ends_at or (member.term_ends_at if role is member.role else None), member.can_vote
+    )
 
 
-def is_changed(seat: Member, wish: MembershipRequest) -> bool:
+def needs_update(member: Member, spec: MembershipSpec) -> bool:
     """Return whether a spec gives a member a higher role, or another term, region or affiliation."""
-    if seat.until is not None or seat.pending:
+    if member.ended_at is not None or member.pending:
         return False
-    is_same = position_of(seat, wish) == Office.of(seat)
-    return not is_same or bool(changes.described(seat, wish.region, wish.affiliation))
+    is_same = merge_office(member, spec) == Office.from_member(member)
+    return not is_same or bool(changes.get_changed_details(member, spec.region, spec.affiliation))
 
 
-def update(ctx: CommandContext[UnitOfWork], seat: Member, wish: MembershipRequest) -> None:
+def update_member(ctx: CommandContext[UnitOfWork], member: Member, spec: MembershipSpec) -> None:
     """Apply a spec's role, term, region and affiliation to an existing member.
 
     Raises:
         CommandError: The caller may not make this change.
     """
-    if (office := position_of(seat, wish)) != Office.of(seat):
-        changes.give_role(ctx, seat, office)
-    changes.describe(ctx, seat, changes.described(seat, wish.region, wish.affiliation))
+    if (office := merge_office(member, spec)) != Office.from_member(member):
+        changes.set_office(ctx, member, office)
+    changes.update_details(ctx, member, changes.get_changed_details(member, spec.region, spec.affiliation))
 
 
-def coming(
-    named: Iterable[tuple[Member | None, MembershipRequest]],
-) -> Iterator[tuple[Member | None, MembershipRequest]]:
+def list_seat_demands(
+    candidates: Iterable[tuple[Member | None, MembershipSpec]],
+) -> Iterator[tuple[Member | None, MembershipSpec]]:
     """Yield the members and specs to check against seat limits. An existing member keeps their stakeholder group."""
-    for member, spec in named:
-        if member is None or not has_all(member, spec):
+    for member, spec in candidates:
+        if member is None or not is_already_added(member, spec):
             yield member, spec
-        elif is_changed(member, spec):
-            yield member, MembershipRequest(None, position_of(member, spec).role, votes=member.votes)
+        elif needs_update(member, spec):
+            yield member, MembershipSpec(None, merge_office(member, spec).role, can_vote=member.can_vote)
 
 
-def release_offer(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
+def render_expiry_offer(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render an offer to end the terms of office that have expired, or nothing if there are none."""
-    expired = terms_of_office.to_release(ctx.tx, ctx.group.id, ctx.now)
+    expired = terms_of_office.list_releasable(ctx.tx, ctx.group.id, ctx.now)
     if not expired:
         return ()
     button = make_button(Text("Let them go"), "election release", ctx.group.id)
-    return Paragraph(terms_ended(member.term_until for member in expired)), ButtonRow((button,))
+    return Paragraph(format_ended_terms(member.term_ends_at for member in expired)), ButtonRow((button,))
 
 
-def give_seat(
+def add_member(
     ctx: CommandContext[UnitOfWork],
-    who: PersonRef,
-    before: Member | None,
-    wish: MembershipRequest,
+    person: PersonRef,
+    previous: Member | None,
+    spec: MembershipSpec,
     *,
-    via: str = "",
+    user_group_name: str = "",
 ) -> int:
     """Give a person a membership, or give a current member their first stakeholder group.
 
@@ -224,43 +247,49 @@ def give_seat(
         Their participant number.
     """
     tx = ctx.tx
-    if before is not None and before.until is None:
-        assert wish.stakeholder is not None
-        changes.move(ctx, before, wish.stakeholder)
-        return before.number
-    listed = _on_list(ctx, who, wish) if before is None else None
-    if listed is not None and who.account is not None:
-        changes.claim_seat(ctx, listed, tx.person_of(who.account, who.name, ctx.now))
-        if wish.stakeholder is not None and listed.stakeholder_id is None:
-            changes.move(ctx, listed, wish.stakeholder)
+    if previous is not None and previous.ended_at is None:
+        assert spec.stakeholder is not None
+        changes.set_stakeholder(ctx, previous, spec.stakeholder)
+        return previous.number
+    listed = _find_matching_listed(ctx, person, spec) if previous is None else None
+    if listed is not None and person.account is not None:
+        changes.claim_membership(ctx, listed, tx.get_or_create_person(person.account, person.name, ctx.now))
+        if spec.stakeholder is not None and listed.stakeholder_id is None:
+            changes.set_stakeholder(ctx, listed, spec.stakeholder)
         return listed.number
-    person_id = who.person_id
-    if person_id is None and who.account is not None:
-        person_id = tx.person_of(who.account, who.name, ctx.now)
+    person_id = person.person_id
+    if person_id is None and person.account is not None:
+        person_id = tx.get_or_create_person(person.account, person.name, ctx.now)
     elif person_id is None:
-        person_id = people.add_expected(tx, who.name, ctx.now)
-    if who.account is not None:
-        delivery_log.wake(tx, person_id, ctx.now)
-    return changes.add_membership(ctx, person_id, who.name, wish, before, via=via)
+        person_id = people.add_placeholder_person(tx, person.name, ctx.now)
+    if person.account is not None:
+        delivery_log.wake_planner(tx, person_id, ctx.now)
+    return changes.add_membership(
+        ctx, person_id, person.name, spec, previous, user_group_name=user_group_name
+    )
 
 
-def _on_list(ctx: CommandContext[UnitOfWork], who: PersonRef, wish: MembershipRequest) -> Member | None:
+def _find_matching_listed(
+    ctx: CommandContext[UnitOfWork], person: PersonRef, spec: MembershipSpec
+) -> Member | None:
     """Return the unclaimed membership under this name, if it matches the spec.
 
     If it differs, a coordinator has to confirm that the two are the same person.
     """
-    number = memberships.namesake(ctx.tx, ctx.group.id, who.name) if who.account else 0
+    number = memberships.get_namesake_number(ctx.tx, ctx.group.id, person.name) if person.account else 0
     member = memberships.find_by_number(ctx.tx, ctx.group.id, number) if number else None
-    if member is None or (member.role, member.votes) != (wish.role, wish.votes):
+    if member is None or (member.role, member.can_vote) != (spec.role, spec.can_vote):
         return None
-    is_compatible = wish.stakeholder is None or member.stakeholder_id in (None, wish.stakeholder.id)
+    is_compatible = spec.stakeholder is None or member.stakeholder_id in (None, spec.stakeholder.id)
     return member if is_compatible else None
 
 
-def why_not_account(ctx: CommandContext[UnitOfWork], account: AccountRef | None, name: str) -> Text | None:
+def explain_unusable_account(
+    ctx: CommandContext[UnitOfWork], account: AccountRef | None, name: str
+) -> Text | None:
     """Return why an account cannot be added, or None unless it is known to be a bot or deactivated."""
-    if account in ctx.request.known.bots:
+    if account in ctx.request.platform_info.bots:
         return Text("{name} is a bot.", name=name)
-    if account in ctx.request.known.deactivated:
+    if account in ctx.request.platform_info.deactivated:
         return Text("The account of {name} is deactivated.", name=name)
     return None

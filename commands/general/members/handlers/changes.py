@@ -11,9 +11,9 @@ from bot.framework.events import MemberLeft
 from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus, InvitationStatus, JoinMethod, Role
 from commands.general.members.commands import FINALIZE_REMOVAL_JOB
-from commands.general.members.models import MembershipRequest
+from commands.general.members.models import MembershipSpec
 from storage.account import delegations, delivery_log, linking, personal_data
-from storage.account.erasure import erase
+from storage.account.erasure import erase_person
 from storage.audit import append_entry
 from storage.engine import outbox
 from storage.groups import seat_limits
@@ -24,7 +24,7 @@ from storage.members.terms_of_office import Office
 from storage.polls import ballots, secret_ballots
 from storage.session import UnitOfWork
 
-_NOW: Final = timedelta()
+_NO_DELAY: Final = timedelta()
 
 
 def log_member_event(
@@ -43,7 +43,7 @@ def log_member_event(
         ctx.group.id,
         kind,
         ctx.now,
-        by=ctx.membership_or_none.number if ctx.membership_or_none else participant,
+        actor=ctx.membership_or_none.number if ctx.membership_or_none else participant,
         subject=f"#{participant}",
         facts={"participant": participant, **(facts or {})},
         personal={field: (ctx.generate_key(), value) for field, value in (personal or {}).items() if value},
@@ -54,12 +54,12 @@ def add_membership(
     ctx: CommandContext[UnitOfWork],
     person_id: int,
     name: str,
-    wish: MembershipRequest,
-    before: Member | None,
+    spec: MembershipSpec,
+    previous: Member | None,
     *,
     pending: bool = False,
-    moved_at: datetime | None = None,
-    via: str = "",
+    stakeholder_changed_at: datetime | None = None,
+    user_group_name: str = "",
     invitation: InvitationStatus = InvitationStatus.NONE,
 ) -> int:
     """Create a membership for a person who has no current one, and return their participant number.
@@ -70,17 +70,21 @@ def add_membership(
     Raises:
         CommandError: The caller may not appoint anyone to the role.
     """
-    offices.require_can_appoint(ctx, wish.role, before)
-    number = before.number if before else memberships.next_number(ctx.tx, ctx.group.id)
-    stakeholder, caller = wish.stakeholder, ctx.membership_or_none
-    if before is not None and before.removed and caller is not None:
-        memberships.take_back(ctx.tx, ctx.group.id, number)
-    moved_at = moved_at or (before.moved_at if before else None)
-    details = {"region": wish.region, "affiliation": wish.affiliation}
-    join_method = JoinMethod.INVITED if invitation else _arrival(ctx, person_id)
+    offices.require_can_appoint(ctx, spec.role, previous)
+    number = previous.number if previous else memberships.get_next_number(ctx.tx, ctx.group.id)
+    stakeholder, caller = spec.stakeholder, ctx.membership_or_none
+    if previous is not None and previous.removed and caller is not None:
+        memberships.clear_removals(ctx.tx, ctx.group.id, number)
+    stakeholder_changed_at = stakeholder_changed_at or (previous.stakeholder_changed_at if previous else None)
+    details = {"region": spec.region, "affiliation": spec.affiliation}
+    join_method = JoinMethod.INVITED if invitation else _get_join_method(ctx, person_id)
     # A coordinator will confirm whether this is the person who is listed under the same name.
-    namesake = 0 if join_method is JoinMethod.INVITED else memberships.namesake(ctx.tx, ctx.group.id, name)
-    base_role = Role.OBSERVER if wish.role is Role.OBSERVER else Role.MEMBER
+    namesake = (
+        0
+        if join_method is JoinMethod.INVITED
+        else memberships.get_namesake_number(ctx.tx, ctx.group.id, name)
+    )
+    base_role = Role.OBSERVER if spec.role is Role.OBSERVER else Role.MEMBER
     membership_id = memberships.add_membership(
         ctx.tx,
         ctx.group.id,
@@ -92,49 +96,53 @@ def add_membership(
         stakeholder_id=stakeholder.id if stakeholder else None,
         added_by=caller.number if caller else 0,
         pending=pending,
-        held_by=wish.held_by,
-        moved_at=moved_at,
-        arrival=join_method,
-        namesake=namesake,
+        platform_role_id=spec.platform_role_id,
+        stakeholder_changed_at=stakeholder_changed_at,
+        join_method=join_method,
+        namesake_number=namesake,
         invitation=invitation,
-        region=wish.region,
-        affiliation=wish.affiliation,
+        region=spec.region,
+        affiliation=spec.affiliation,
     )
     if join_method is JoinMethod.INVITED:
-        memberships.note_namesakes(ctx.tx, ctx.group.id, name, number, ctx.now)
+        memberships.flag_namesakes(ctx.tx, ctx.group.id, name, number, ctx.now)
     facts: dict[str, AuditValue] = {
         "stakeholder": stakeholder.name if stakeholder else "",
-        **Office(wish.role, wish.until).facts,
-        "state": _state(pending),
+        **Office(spec.role, spec.term_ends_at).audit_facts,
+        "state": _format_state(pending),
     }
-    facts |= {} if wish.votes else {"votes": "no"}
-    facts |= {"user_group": via} if via else {}
+    facts |= {} if spec.can_vote else {"votes": "no"}
+    facts |= {"user_group": user_group_name} if user_group_name else {}
     log_member_event(
         ctx, "member.added" if caller else "member.joined", number, facts, {"name": name, **details}
     )
-    office = Office(wish.role, wish.until, wish.votes)
+    office = Office(spec.role, spec.term_ends_at, spec.can_vote)
     if office != Office(base_role) and (member := memberships.find_member(ctx.tx, membership_id)):
         offices.change_office(ctx, member, office)
     return number
 
 
-def _arrival(ctx: CommandContext[UnitOfWork], person_id: int) -> JoinMethod:
+def _get_join_method(ctx: CommandContext[UnitOfWork], person_id: int) -> JoinMethod:
     if ctx.membership_or_none is not None:
         return JoinMethod.ADDED if linking.list_accounts(ctx.tx, person_id) else JoinMethod.INVITED
-    return JoinMethod.FOUNDER if ctx.group.stage is GroupStatus.FORMING else JoinMethod.JOINED
+    return JoinMethod.FOUNDER if ctx.group.status is GroupStatus.FORMING else JoinMethod.JOINED
 
 
-def claim_seat(ctx: CommandContext[UnitOfWork], seat: Member, person_id: int, was: int = 0) -> None:
+def claim_membership(
+    ctx: CommandContext[UnitOfWork], member: Member, person_id: int, former_participant: int = 0
+) -> None:
     """Give a listed membership to the person who has arrived for it.
 
     `former_participant` is the number under which they had already joined, or 0.
     """
-    reassign(ctx, seat, person_id)
-    memberships.come(ctx.tx, seat, ctx.now)
-    log_member_event(ctx, "member.came", seat.number, {"was": was} if was else {})
+    reassign_membership(ctx, member, person_id)
+    memberships.mark_joined(ctx.tx, member, ctx.now)
+    log_member_event(
+        ctx, "member.came", member.number, {"was": former_participant} if former_participant else {}
+    )
 
 
-def reassign(ctx: CommandContext[UnitOfWork], seat: Member, person_id: int) -> None:
+def reassign_membership(ctx: CommandContext[UnitOfWork], member: Member, person_id: int) -> None:
     """Give a membership to another person. This is the only way in which a coordinator changes who holds one.
 
     The previous person is erased if they were in no other group.
@@ -143,66 +151,80 @@ def reassign(ctx: CommandContext[UnitOfWork], seat: Member, person_id: int) -> N
         CommandError: The membership is protected against reassignment.
     """
     tx = ctx.tx
-    offices.require_can_hand_over(ctx, seat, person_id)
-    delegations.revoke(tx, seat.person_id, ctx.now)
-    secret_ballots.set_final(tx, seat.group_id, seat.id)
-    ballots.mark_inherited(tx, seat.group_id, seat.number)
+    offices.require_can_reassign(ctx, member, person_id)
+    delegations.revoke_delegations(tx, member.person_id, ctx.now)
+    secret_ballots.set_final(tx, member.group_id, member.id)
+    ballots.mark_inherited(tx, member.group_id, member.number)
     # A listed name's placeholder is about to be deleted.
-    if not linking.list_accounts(tx, seat.person_id):
-        delivery_log.delete_all(tx, seat.person_id)
-    memberships.reassign(tx, seat, person_id, ctx.now)
-    delivery_log.wake(tx, person_id, ctx.now)
-    if linking.list_accounts(tx, seat.person_id) and not personal_data.parts(tx, seat.person_id):
-        erase(tx, seat.person_id, {}, (), ctx.now, ctx.generate_key())
+    if not linking.list_accounts(tx, member.person_id):
+        delivery_log.delete_for_person(tx, member.person_id)
+    memberships.reassign_participant(tx, member, person_id, ctx.now)
+    delivery_log.wake_planner(tx, person_id, ctx.now)
+    if linking.list_accounts(tx, member.person_id) and not personal_data.list_participations(
+        tx, member.person_id
+    ):
+        erase_person(tx, member.person_id, {}, (), ctx.now, ctx.generate_key())
 
 
-def confirm(ctx: CommandContext[UnitOfWork], seat: Member, arrival: JoinMethod) -> None:
+def confirm_membership(ctx: CommandContext[UnitOfWork], member: Member, join_method: JoinMethod) -> None:
     """Mark a membership as approved, and log that."""
-    memberships.let_in(ctx.tx, seat, arrival, ctx.now)
+    memberships.approve_member(ctx.tx, member, join_method, ctx.now)
     log_member_event(
-        ctx, "member.confirmed", seat.number, {"stakeholder": seat.stakeholder, "role": seat.role.value}
+        ctx, "member.confirmed", member.number, {"stakeholder": member.stakeholder, "role": member.role.value}
     )
 
 
-def ask(ctx: CommandContext[UnitOfWork], seat: Member, to: StakeholderGroup | None, role: Role) -> None:
+def request_change(
+    ctx: CommandContext[UnitOfWork], member: Member, stakeholder: StakeholderGroup | None, role: Role
+) -> None:
     """Record a member's request for another stakeholder group or role, which takes effect once approved."""
-    requested_id = to.id if to else seat.stakeholder_id
-    row = memberships.get_row(ctx.tx, seat.id)
-    row.asked_role, row.asked_id, row.answered_at = role.value, requested_id, None
-    facts: dict[str, AuditValue] = {"stakeholder": to.name if to else seat.stakeholder, "role": role.value}
-    log_member_event(ctx, "member.asked", seat.number, facts)
+    requested_id = stakeholder.id if stakeholder else member.stakeholder_id
+    row = memberships.get_membership_row(ctx.tx, member.id)
+    row.requested_role, row.requested_stakeholder_id, row.reviewed_at = role.value, requested_id, None
+    facts: dict[str, AuditValue] = {
+        "stakeholder": stakeholder.name if stakeholder else member.stakeholder,
+        "role": role.value,
+    }
+    log_member_event(ctx, "member.asked", member.number, facts)
 
 
-def answer(ctx: CommandContext[UnitOfWork], seat: Member, *, agreed: bool) -> None:
+def answer_change_request(ctx: CommandContext[UnitOfWork], member: Member, *, approved: bool) -> None:
     """Approve or decline a member's request for another stakeholder group or role."""
-    if agreed and Role(seat.asked_role).rank > seat.role.rank:
-        offices.change_office(ctx, seat, Office(Role(seat.asked_role)))
-    row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
-    row.asked_role, row.asked_id, row.answered_at = "", None, ctx.now
-    if agreed:
-        row.stakeholder_id = seat.asked_id
-    if agreed and seat.stakeholder_id not in (None, seat.asked_id):
-        row.moved_at = ctx.now
-    log_member_event(ctx, "member.answered", seat.number, {"state": "agreed" if agreed else "declined"})
+    if approved and Role(member.requested_role).rank > member.role.rank:
+        offices.change_office(ctx, member, Office(Role(member.requested_role)))
+    row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+    row.requested_role, row.requested_stakeholder_id, row.reviewed_at = "", None, ctx.now
+    if approved:
+        row.stakeholder_id = member.requested_stakeholder_id
+    if approved and member.stakeholder_id not in (None, member.requested_stakeholder_id):
+        row.stakeholder_changed_at = ctx.now
+    log_member_event(ctx, "member.answered", member.number, {"state": "agreed" if approved else "declined"})
 
 
-def move(
+def set_stakeholder(
     ctx: CommandContext[UnitOfWork],
-    seat: Member,
-    to: StakeholderGroup,
+    member: Member,
+    stakeholder: StakeholderGroup,
     *,
     pending: bool = False,
-    moved_at: datetime | None = None,
+    stakeholder_changed_at: datetime | None = None,
 ) -> None:
     """Move a member to a stakeholder group, or give them their first one."""
-    row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
-    row.stakeholder_id, row.pending, row.moved_at = to.id, pending, moved_at or row.moved_at
+    row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+    row.stakeholder_id, row.pending, row.stakeholder_changed_at = (
+        stakeholder.id,
+        pending,
+        stakeholder_changed_at or row.stakeholder_changed_at,
+    )
     log_member_event(
-        ctx, "member.moved", seat.number, {"from": seat.stakeholder, "to": to.name, "state": _state(pending)}
+        ctx,
+        "member.moved",
+        member.number,
+        {"from": member.stakeholder, "to": stakeholder.name, "state": _format_state(pending)},
     )
 
 
-def give_role(ctx: CommandContext[UnitOfWork], seat: Member, wanted: Office) -> None:
+def set_office(ctx: CommandContext[UnitOfWork], member: Member, office: Office) -> None:
     """Change a member's role, term or right to vote, and notify them if somebody else made the change.
 
     Staff without a vote represent no stakeholder group, so theirs is cleared.
@@ -210,17 +232,17 @@ def give_role(ctx: CommandContext[UnitOfWork], seat: Member, wanted: Office) -> 
     Raises:
         CommandError: The caller may not make this change.
     """
-    offices.change_office(ctx, seat, wanted)
-    if not wanted.votes:
-        row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
-        row.stakeholder_id, row.asked_role, row.asked_id = None, "", None
-    if seat.person_id != ctx.person.id:
-        memberships.get_row(ctx.tx, seat.id).answered_at = ctx.now
-        delivery_log.wake(ctx.tx, seat.person_id, ctx.now)
+    offices.change_office(ctx, member, office)
+    if not office.can_vote:
+        row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+        row.stakeholder_id, row.requested_role, row.requested_stakeholder_id = None, "", None
+    if member.person_id != ctx.person_id.id:
+        memberships.get_membership_row(ctx.tx, member.id).reviewed_at = ctx.now
+        delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
 
 
 def require_free_seats(
-    ctx: CommandContext[UnitOfWork], coming: Iterable[tuple[Member | None, MembershipRequest]]
+    ctx: CommandContext[UnitOfWork], demands: Iterable[tuple[Member | None, MembershipSpec]]
 ) -> None:
     """Check that the stakeholder groups have enough free seats for these people.
 
@@ -230,39 +252,48 @@ def require_free_seats(
     Raises:
         CommandError: A seat limit would be exceeded.
     """
-    effective_at = ctx.now + terms_of_office.SOON if ctx.is_coordinator else ctx.now
+    effective_at = ctx.now + terms_of_office.RENEWAL_PERIOD if ctx.is_coordinator else ctx.now
     voting = []
-    for previous, spec in coming:
-        member = previous if previous is not None and previous.until is None else None
-        if spec.votes and spec.role is not Role.OBSERVER:
+    for previous, spec in demands:
+        member = previous if previous is not None and previous.ended_at is None else None
+        if spec.can_vote and spec.role is not Role.OBSERVER:
             current_id = member.stakeholder_id if member else None
             voting.append((member, spec.stakeholder.id if spec.stakeholder else current_id))
-    seat_limits.must_have_room(ctx.tx, ctx.group.id, effective_at, voting)
+    seat_limits.require_free_seats(ctx.tx, ctx.group.id, effective_at, voting)
 
 
-def described(seat: Member, region: str, affiliation: str) -> dict[str, str]:
+def get_changed_details(member: Member, region: str, affiliation: str) -> dict[str, str]:
     """Return the region and affiliation, by field name, where they are not empty and differ from the member's."""
     values = {"region": region, "affiliation": affiliation}
-    return {name: value for name, value in values.items() if value and value != getattr(seat, name)}
+    return {name: value for name, value in values.items() if value and value != getattr(member, name)}
 
 
-def require_can_describe(ctx: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
+def require_can_edit_details(
+    ctx: CommandContext[UnitOfWork], member: Member, details: Mapping[str, str]
+) -> None:
     """Check that the caller is not changing a candidate's affiliation, which counts towards affiliation limits."""
-    if "affiliation" in new and seat.person_id != ctx.person.id:
-        offices.require_not_party(ctx, seat)
+    if "affiliation" in details and member.person_id != ctx.person_id.id:
+        offices.require_not_party(ctx, member)
 
 
-def describe(ctx: CommandContext[UnitOfWork], seat: Member, new: Mapping[str, str]) -> None:
+def update_details(ctx: CommandContext[UnitOfWork], member: Member, details: Mapping[str, str]) -> None:
     """Save and log a member's changed region and affiliation, if there are any."""
-    if new:
-        require_can_describe(ctx, seat, new)
-        row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
-        row.region, row.affiliation = new.get("region", row.region), new.get("affiliation", row.affiliation)
-        log_member_event(ctx, "member.described", seat.number, personal=new)
+    if details:
+        require_can_edit_details(ctx, member, details)
+        row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+        row.region, row.affiliation = (
+            details.get("region", row.region),
+            details.get("affiliation", row.affiliation),
+        )
+        log_member_event(ctx, "member.described", member.number, personal=details)
 
 
 def end_membership(
-    ctx: CommandContext[UnitOfWork], seat: Member, reason: str = "", *, until_gone: timedelta = _NOW
+    ctx: CommandContext[UnitOfWork],
+    member: Member,
+    reason: str = "",
+    *,
+    handover_delay: timedelta = _NO_DELAY,
 ) -> int:
     """End a membership because the member leaves or is removed, and return the audit entry's number.
 
@@ -272,17 +303,17 @@ def end_membership(
     Raises:
         CommandError: The caller may not remove this member.
     """
-    offices.require_can_remove(ctx, seat)
-    removed = seat.person_id != ctx.person.id
+    offices.require_can_remove(ctx, member)
+    removed = member.person_id != ctx.person_id.id
     kind = "member.removed" if removed else "member.left"
-    seq = log_member_event(ctx, kind, seat.number, personal={"reason": reason})
-    offices.end_membership(ctx, seat, seq, removed=removed)
-    if until_gone:
-        outbox.schedule_job(ctx.tx, FINALIZE_REMOVAL_JOB, str(seat.id), ctx.now + until_gone)
+    seq = log_member_event(ctx, kind, member.number, personal={"reason": reason})
+    offices.end_membership(ctx, member, seq, removed=removed)
+    if handover_delay:
+        outbox.schedule_job(ctx.tx, FINALIZE_REMOVAL_JOB, str(member.id), ctx.now + handover_delay)
     else:
-        ctx.emit(MemberLeft(seat.number))
+        ctx.emit(MemberLeft(member.number))
     return seq
 
 
-def _state(pending: bool) -> str:
+def _format_state(pending: bool) -> str:
     return "pending" if pending else "confirmed"

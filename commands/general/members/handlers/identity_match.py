@@ -13,8 +13,8 @@ from bot.framework.events import MemberLeft, MembersChanged, MembershipClaimed
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.ports import Draft
-from commands.general.members.commands import Same
-from commands.general.members.lookup import get_member, listed_as
+from commands.general.members.commands import ClaimInvitation
+from commands.general.members.lookup import find_listed_namesake, get_member
 from commands.general.members.notifications import CLAIM_EMAIL
 from commands.general.members.views import invitations as views
 from storage.account import linking, merging
@@ -25,66 +25,75 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def question(ctx: CommandContext[UnitOfWork], number: int) -> tuple[Block, ...]:
+def render_claim_question(ctx: CommandContext[UnitOfWork], participant: int) -> tuple[Block, ...]:
     """Render the question whether a new member is the person who was invited by email under their name, if any."""
-    listed = _invited_as(ctx, memberships.find_by_number(ctx.tx, ctx.group.id, number))
-    return () if listed is None else views.is_that_you(ctx.group, listed.name)
+    listed = _find_invited_namesake(ctx, memberships.find_by_number(ctx.tx, ctx.group.id, participant))
+    return () if listed is None else views.render_namesake_prompt(ctx.group, listed.name)
 
 
-def _invited_as(ctx: CommandContext[UnitOfWork], seat: Member | None) -> Member | None:
-    listed = listed_as(ctx, seat) if seat is not None and not ctx.account.is_email else None
+def _find_invited_namesake(ctx: CommandContext[UnitOfWork], member: Member | None) -> Member | None:
+    listed = find_listed_namesake(ctx, member) if member is not None and not ctx.account.is_email else None
     return listed if listed is not None and listed.invitation else None
 
 
-def same(ctx: CommandContext[UnitOfWork], command: Same) -> Reply:
+def claim_invitation(ctx: CommandContext[UnitOfWork], command: ClaimInvitation) -> Reply:
     """Email a confirmation link to the invited address or, when that link is used, merge the two memberships."""
-    return _join(ctx, command.was) if command.was else _ask(ctx, command.address)
+    return _merge_memberships(ctx, command.was) if command.was else _send_confirmation(ctx, command.address)
 
 
-def _ask(ctx: CommandContext[UnitOfWork], address: str) -> Reply:
+def _send_confirmation(ctx: CommandContext[UnitOfWork], address: str) -> Reply:
     """Email a confirmation link to the invited address, at most once a day.
 
     The caller has to name that address. Otherwise a coordinator could invite their own mailbox under a newcomer's
     name, and become one person with them. The reply does not tell whether the address was right.
     """
     tx, group, member = ctx.tx, ctx.group, get_member(ctx, None)
-    listed = _invited_as(ctx, member)
+    listed = _find_invited_namesake(ctx, member)
     if listed is None:
         raise CommandError(Text("Nobody with your name was invited by e-mail."))
     if not address:
         raise invalid_argument("address", Text("Enter the email address at which you were invited."))
-    key, accounts = _mark(group.id, member.number), ctx.web.known_by(tx, address) if ctx.web else ()
+    key, accounts = (
+        _make_draft_key(group.id, member.number),
+        ctx.web.list_accounts_by_email(tx, address) if ctx.web else (),
+    )
     account = next((own for own in linking.list_accounts(tx, listed.person_id) if own in accounts), None)
-    if account is not None and tx.draft(key, str(ctx.account), ctx.now) is None:
-        tx.keep_draft(key, Draft(str(ctx.account), Same.path, {"invited": str(account)}), ctx.now)
+    if account is not None and tx.find_draft(key, str(ctx.account), ctx.now) is None:
+        tx.save_draft(key, Draft(str(ctx.account), ClaimInvitation.path, {"invited": str(account)}), ctx.now)
         outbox.enqueue_message(
             tx, CLAIM_EMAIL, f"{group.id}/{member.number}", str(ChannelRef.private(account)), ctx.now
         )
-        tx.posts.pop()  # A note about the delivery would confirm the address.
-    return Reply.of(Text("If you were invited at that address, open the link that we have sent there."))
+        tx.queued_messages.pop()  # A note about the delivery would confirm the address.
+    return Reply.from_text(
+        Text("If you were invited at that address, open the link that we have sent there.")
+    )
 
 
-def _mark(group_id: int, number: int) -> str:
+def _make_draft_key(group_id: int, participant: int) -> str:
     """Return the key of the draft that records that a confirmation link was requested."""
-    return f"same person {group_id}/{number}"
+    return f"same person {group_id}/{participant}"
 
 
-def _join(ctx: CommandContext[UnitOfWork], number: int) -> Reply:
+def _merge_memberships(ctx: CommandContext[UnitOfWork], participant: int) -> Reply:
     """Merge the chat member into the invited caller, who has opened the link in the email.
 
     They keep the invited membership, and everything that they have done since joining.
     """
     tx, invited = ctx.tx, get_member(ctx, None)
-    joined = memberships.find_by_number(tx, ctx.group.id, number)
+    joined = memberships.find_by_number(tx, ctx.group.id, participant)
     accounts = linking.list_accounts(tx, joined.person_id) if joined is not None else ()
-    drafts = ((account, tx.draft(_mark(ctx.group.id, number), str(account), ctx.now)) for account in accounts)
+    drafts = (
+        (account, tx.find_draft(_make_draft_key(ctx.group.id, participant), str(account), ctx.now))
+        for account in accounts
+    )
     chat_account = next(
-        (account for account, draft in drafts if draft and draft.given["invited"] == str(ctx.account)), None
+        (account for account, draft in drafts if draft and draft.arguments["invited"] == str(ctx.account)),
+        None,
     )
     if (
         joined is None
         or chat_account is None
-        or joined.until is not None
+        or joined.ended_at is not None
         or joined.person_id == invited.person_id
     ):
         raise CommandError(Text("This link is too old. Ask for a new one in the chat."))
@@ -92,15 +101,15 @@ def _join(ctx: CommandContext[UnitOfWork], number: int) -> Reply:
     memberships.end_membership(tx, joined.id, ctx.now)
     offices.merge_offices(ctx, joined, invited)
     ctx.emit(MembershipClaimed(joined.number, invited.number))
-    if merging.doubles(tx, joined.person_id, invited.person_id):
+    if merging.list_duplicate_memberships(tx, joined.person_id, invited.person_id):
         raise CommandError(
             Text("Both accounts are members of another group, too. Leave it with one of them first.")
         )
-    merging.join(
+    merging.link_account(
         tx, LinkCode(joined.person_id, chat_account), invited.person_id, ctx.account, invited.name, ctx.now
     )
     ctx.emit(MemberLeft(joined.number))
     ctx.emit(MembersChanged((invited.number,)))
-    return Reply.of(
+    return Reply.from_text(
         Text("You are one person in {group} now, by e-mail and in the chat.", group=ctx.group.name)
     )

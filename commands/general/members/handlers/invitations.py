@@ -18,19 +18,24 @@ from bot.framework import drafts
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft
 from bot.framework.payloads import KEY_MARK
-from bot.framework.signature import GROUP, get_signature
+from bot.framework.signature import GROUP_PARAM, get_signature
 from bot.i18n import LazyText, Text
 from bot.models.interactions import Form, Reply
 from bot.models.members import Group, GroupStatus, InvitationStatus
 from bot.models.notifications import DAY, NotificationFrequency
 from bot.ports import EmailQuota
-from commands.general.members.commands import SEND_INVITATIONS_JOB, Decline, Import, ShowInvitation
+from commands.general.members.commands import (
+    SEND_INVITATIONS_JOB,
+    DeclineInvitation,
+    ImportMembers,
+    ShowInvitation,
+)
 from commands.general.members.handlers import changes
-from commands.general.members.handlers.add import position_of
+from commands.general.members.handlers.add import merge_office
 from commands.general.members.lookup import get_member
-from commands.general.members.models import MembershipRequest, Planned
+from commands.general.members.models import ImportEntry, MembershipSpec
 from commands.general.members.notifications import INVITATION_EMAIL
-from commands.general.members.permissions import must_reach_people
+from commands.general.members.permissions import require_email_delivery
 from commands.general.members.views import invitations as views
 from storage.account import delegations, delivery_log, linking, notifications
 from storage.engine import outbox
@@ -39,39 +44,41 @@ from storage.members.memberships import Member
 from storage.polls import polls
 from storage.session import UnitOfWork
 
-AT_ONCE = 50
+BATCH_SIZE = 50
 """The number of invitations that are sent at once."""
-A_DAY = 500
-CAME = 3
+MAX_PER_DAY = 500
+ACCEPTANCES_NEEDED = 3
 """The number of people who must accept before a group can send more than its first batch."""
-REFUSED = 3
-SHARE = 5
+MIN_BOUNCES_TO_STOP = 3
+BOUNCE_RATE_DIVISOR = 5
 """Sending stops when one in this many invitations has bounced, and at least `MIN_BOUNCES_TO_STOP` have."""
-GOOD_FOR = timedelta(days=30)
+REMINDER_PERIOD = timedelta(days=30)
 """How long after an invitation a reminder may still be sent."""
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_import_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Warn in the form, before anything is typed, if invitation links would not work.
 
     In a chat, people can still be added by mention. Elsewhere the command is refused.
     """
-    if ctx.web is None or ctx.web.unreachable is None:
+    if ctx.web is None or ctx.web.unreachable_reason is None:
         return form
     if not ctx.tx.capabilities.get(ctx.account).has_mentions:
-        must_reach_people(ctx)
+        require_email_delivery(ctx)
     hint = Text("Mention people of this chat. E-mail addresses do not work yet: ask the person who runs me.")
     return form.map_fields(lambda field: replace(field, hint=hint) if field.name == "list" else field)
 
 
-def person_with(ctx: CommandContext[UnitOfWork], address: str) -> int | None:
+def find_person_by_email(ctx: CommandContext[UnitOfWork], address: str) -> int | None:
     """Return the id of the person with this email address, preferring one who has been in the group.
 
     Raises:
         CommandError: The server cannot send invitations, or the person has declined one.
     """
-    web = must_reach_people(ctx)
-    candidates = [people.find_person_id(ctx.tx, account) for account in web.known_by(ctx.tx, address)]
+    web = require_email_delivery(ctx)
+    candidates = [
+        people.find_person_id(ctx.tx, account) for account in web.list_accounts_by_email(ctx.tx, address)
+    ]
     person_ids = [candidate for candidate in candidates if candidate is not None]
     in_group = (
         known_id
@@ -80,63 +87,65 @@ def person_with(ctx: CommandContext[UnitOfWork], address: str) -> int | None:
     )
     person_id = next(in_group, person_ids[0] if person_ids else None)
     member = None if person_id is None else memberships.find_latest(ctx.tx, ctx.group.id, person_id)
-    if member is not None and member.until is not None and member.invitation:
+    if member is not None and member.ended_at is not None and member.invitation:
         raise CommandError(Text("{name} does not want to join.", name=member.name))
     return person_id
 
 
-def lacks_address(tx: UnitOfWork, seat: Member) -> bool:
+def lacks_address(tx: UnitOfWork, member: Member) -> bool:
     """Return whether a member has neither an email address nor a chat account."""
-    return seat.until is None and not delegations.list_own_accounts(tx, seat.person_id)
+    return member.ended_at is None and not delegations.list_own_accounts(tx, member.person_id)
 
 
-def preview(
+def preview_import(
     ctx: CommandContext[UnitOfWork],
-    given: Mapping[str, str],
-    planned: Sequence[Planned],
-    changed: Sequence[Planned],
-    known: Sequence[str],
-    faults: Sequence[LazyText],
-    table: views.TableReading | None,
+    arguments: Mapping[str, str],
+    entries: Sequence[ImportEntry],
+    changed: Sequence[ImportEntry],
+    unchanged: Sequence[str],
+    errors: Sequence[LazyText],
+    table: views.TableLeftovers | None,
 ) -> Reply:
     """Save the import as a draft and render its preview. Nobody is added or invited until it is confirmed."""
-    draft = drafts.save_draft(ctx, get_signature(Import), {**given, GROUP: f"{KEY_MARK}{ctx.group.id}"})
-    rows = [views.Invited(entry.who.name, entry.address, entry.wish) for entry in planned]
-    return views.preview(
+    draft = drafts.save_draft(
+        ctx, get_signature(ImportMembers), {**arguments, GROUP_PARAM: f"{KEY_MARK}{ctx.group.id}"}
+    )
+    rows = [views.PreviewRow(entry.person.name, entry.address, entry.spec) for entry in entries]
+    return views.render_import_preview(
         ctx.group,
         rows,
         [
-            views.Invited(entry.seat.name, "", _as_changed(entry.seat, entry.wish))
+            views.PreviewRow(entry.member.name, "", _merge_spec(entry.member, entry.spec))
             for entry in changed
-            if entry.seat
+            if entry.member
         ],
-        known,
-        faults,
+        unchanged,
+        errors,
         draft,
         table,
         as_table=ctx.tx.capabilities.get(ctx.account).has_pages,
-        forming=ctx.group.stage is GroupStatus.FORMING,
+        is_forming=ctx.group.status is GroupStatus.FORMING,
     )
 
 
-def _as_changed(seat: Member, wish: MembershipRequest) -> MembershipRequest:
-    office = position_of(seat, wish)
-    return replace(wish, role=office.role, until=office.until)
+def _merge_spec(member: Member, spec: MembershipSpec) -> MembershipSpec:
+    office = merge_office(member, spec)
+    return replace(spec, role=office.role, term_ends_at=office.ends_at)
 
 
-def invite(ctx: CommandContext[UnitOfWork], plan: Planned) -> int:
+def invite_person(ctx: CommandContext[UnitOfWork], entry: ImportEntry) -> int:
     """Create or update a membership with an unsent invitation, and return its participant number."""
-    person_id = plan.who.person_id
-    if plan.seat is not None and lacks_address(ctx.tx, plan.seat):
-        attach_address(ctx, plan.seat, plan.address, plan.language)
-        return plan.seat.number
-    person_id = person_id or add_person(ctx, plan.who.name, plan.address, plan.language)
+    person_id = entry.person.person_id
+    if entry.member is not None and lacks_address(ctx.tx, entry.member):
+        attach_address(ctx, entry.member, entry.address, entry.language)
+        return entry.member.number
+    person_id = person_id or add_email_person(ctx, entry.person.name, entry.address, entry.language)
     return changes.add_membership(
-        ctx, person_id, plan.who.name, plan.wish, plan.seat, invitation=InvitationStatus.WAITING
+        ctx, person_id, entry.person.name, entry.spec, entry.member, invitation=InvitationStatus.WAITING
     )
 
 
-def attach_address(ctx: CommandContext[UnitOfWork], seat: Member, address: str, language: str = "") -> None:
+def attach_address(ctx: CommandContext[UnitOfWork], member: Member, address: str, language: str = "") -> None:
     """Invite an address to a membership that has none, or whose invitation is not accepted yet.
 
     The membership passes to the person who reads that mailbox. Links from coordinators end, and earlier votes that
@@ -145,60 +154,69 @@ def attach_address(ctx: CommandContext[UnitOfWork], seat: Member, address: str, 
     Raises:
         CommandError: The address belongs to another member, or the membership is protected.
     """
-    tx, person_id = ctx.tx, person_with(ctx, address)
+    tx, person_id = ctx.tx, find_person_by_email(ctx, address)
     holder = None if person_id is None else memberships.find_latest(tx, ctx.group.id, person_id)
-    if holder is not None and holder.until is None:
+    if holder is not None and holder.ended_at is None:
         raise CommandError(Text("This is the address of {name}.", name=holder.name))
-    changes.reassign(ctx, seat, person_id or add_person(ctx, seat.name, address, language))
-    joined_at = ctx.now if seat.invitation else seat.since
-    row = memberships.get_row(tx, seat.id)
-    row.since, row.added_by, row.invitation = joined_at, ctx.membership.number, InvitationStatus.WAITING
-    changes.log_member_event(ctx, "member.invited", seat.number)
+    changes.reassign_membership(
+        ctx, member, person_id or add_email_person(ctx, member.name, address, language)
+    )
+    joined_at = ctx.now if member.invitation else member.joined_at
+    row = memberships.get_membership_row(tx, member.id)
+    row.joined_at, row.added_by, row.invitation = joined_at, ctx.membership.number, InvitationStatus.WAITING
+    changes.log_member_event(ctx, "member.invited", member.number)
 
 
-def add_person(ctx: CommandContext[UnitOfWork], name: str, address: str, language: str = "") -> int:
+def add_email_person(ctx: CommandContext[UnitOfWork], name: str, address: str, language: str = "") -> int:
     """Create a person with an account for an email address, and return their id."""
     account = AccountRef.for_email(ctx.generate_key())
-    person_id = ctx.tx.person_of(account, name, ctx.now)
+    person_id = ctx.tx.get_or_create_person(account, name, ctx.now)
     assert ctx.web is not None, "it was asked"
-    ctx.web.keep(ctx.tx, account, address)
-    people.get_row(ctx.tx, person_id).language = language
+    ctx.web.save_email_address(ctx.tx, account, address)
+    people.get_person_row(ctx.tx, person_id).language = language
     return person_id
 
 
 # Sending
 
 
-def send_some(ctx: CommandContext[UnitOfWork], group: Group) -> tuple[int, bool]:
+def send_invitation_batch(ctx: CommandContext[UnitOfWork], group: Group) -> tuple[int, bool]:
     """Queue due reminders and the next batch of invitations, and schedule the next run.
 
     Returns:
         The number of invitations that remain unsent, and whether the server's daily quota is spent.
     """
     tx, now = ctx.tx, ctx.now
-    due = _reminders(tx, group.id, now)
+    due = _get_reminder_times(tx, group.id, now)
     to_remind = [membership_id for membership_id, due_at in due.items() if due_at <= now]
-    for membership_id in to_remind[:AT_ONCE]:
-        send(tx, membership_id, InvitationStatus.REMINDED, now)
+    for membership_id in to_remind[:BATCH_SIZE]:
+        enqueue_invitation(tx, membership_id, InvitationStatus.REMINDED, now)
         del due[membership_id]
-    unsent, counts = invitations.waiting(tx, group.id), invitations.asked(tx, group.id, now - DAY)
-    allowance = min(AT_ONCE, A_DAY - counts.lately) if counts.came >= CAME else AT_ONCE - counts.people
+    unsent, counts = (
+        invitations.list_unsent_invitations(tx, group.id),
+        invitations.count_invitations(tx, group.id, now - DAY),
+    )
+    allowance = (
+        min(BATCH_SIZE, MAX_PER_DAY - counts.recent)
+        if counts.accepted >= ACCEPTANCES_NEEDED
+        else BATCH_SIZE - counts.sent
+    )
     wanted = min(max(allowance, 0), len(unsent))
     # While reminders remain, the job runs again at once. Only its last run sends invitations, which keeps
     # their pace.
-    if wanted and (to_remind[AT_ONCE:] or _are_many_refused(tx, group.id, counts.people)):
+    if wanted and (to_remind[BATCH_SIZE:] or _has_many_bounces(tx, group.id, counts.sent)):
         wanted = 0
-    quota = EmailQuota.GROUPS if counts.came else EmailQuota.NEW_GROUPS
-    is_limited = ctx.web is not None and ctx.web.everybody_starts
+    quota = EmailQuota.GROUPS if counts.accepted else EmailQuota.NEW_GROUPS
+    is_limited = ctx.web is not None and ctx.web.has_open_signup
     allowance = 0
     for inviter_id, inviter_batch in groupby(unsent, key=lambda invitation: invitation.inviter_id):
         allowed = [*inviter_batch][: wanted - allowance]
         if allowed and is_limited:
-            allowed = allowed[: tx.spend_new_addresses(quota, now, len(allowed), inviter_id)]
+            allowed = allowed[: tx.spend_email_quota(quota, now, len(allowed), inviter_id)]
         for invitation in allowed:
-            send(tx, invitation.seat_id, InvitationStatus.SENT, now)
+            enqueue_invitation(tx, invitation.membership_id, InvitationStatus.SENT, now)
         allowance += len(allowed)
-    next_runs = [now + DAY / (A_DAY // AT_ONCE)] if wanted and unsent[allowance:] else []
+    next_runs = [now + DAY / (MAX_PER_DAY // BATCH_SIZE)] if wanted and unsent[allowance:] else []
     next_runs += due.values()
     if allowance:
         next_runs.append(now + DAY)
@@ -208,48 +226,52 @@ def send_some(ctx: CommandContext[UnitOfWork], group: Group) -> tuple[int, bool]
     return len(unsent[allowance:]), allowance < wanted
 
 
-def _reminders(tx: UnitOfWork, group_id: int, at: datetime) -> dict[int, datetime]:
+def _get_reminder_times(tx: UnitOfWork, group_id: int, now: datetime) -> dict[int, datetime]:
     """Return when each invited member's one reminder is due, by membership id.
 
     That is a day before their first poll closes. If they have no poll, it is the time to check again.
     """
     return {
-        membership_id: at + DAY if closes_at is None else max(closes_at, invited_at + 2 * DAY) - DAY
-        for membership_id, invited_at, closes_at in polls.first_closes_for_invited(
-            tx, group_id, at - GOOD_FOR
+        membership_id: now + DAY if closes_at is None else max(closes_at, invited_at + 2 * DAY) - DAY
+        for membership_id, invited_at, closes_at in polls.list_invitee_deadlines(
+            tx, group_id, now - REMINDER_PERIOD
         )
     }
 
 
-def send(tx: UnitOfWork, seat_id: int, how: InvitationStatus, at: datetime) -> None:
+def enqueue_invitation(tx: UnitOfWork, membership_id: int, status: InvitationStatus, now: datetime) -> None:
     """Queue an invitation or reminder email for a member, and set their invitation's status."""
-    member = memberships.find_member(tx, seat_id)
+    member = memberships.find_member(tx, membership_id)
     assert member is not None, "seats are never deleted"
-    memberships.get_row(tx, member.id).invitation = how
+    memberships.get_membership_row(tx, member.id).invitation = status
     account = next(
         candidate for candidate in linking.list_accounts(tx, member.person_id) if candidate.is_email
     )
     outbox.enqueue_message(
-        tx, INVITATION_EMAIL, f"{member.group_id}/{member.number}", str(ChannelRef.private(account)), at
+        tx, INVITATION_EMAIL, f"{member.group_id}/{member.number}", str(ChannelRef.private(account)), now
     )
 
 
-def _are_many_refused(tx: UnitOfWork, group_id: int, asked: int) -> bool:
+def _has_many_bounces(tx: UnitOfWork, group_id: int, sent_count: int) -> bool:
     bounces = notifications.count_refused_invitations(tx, group_id)
-    return bounces >= REFUSED and bounces * SHARE >= asked
+    return bounces >= MIN_BOUNCES_TO_STOP and bounces * BOUNCE_RATE_DIVISOR >= sent_count
 
 
 # Responding to an invitation
 
 
-def show(ctx: CommandContext[UnitOfWork], command: ShowInvitation) -> Reply:
+def show_invitation(ctx: CommandContext[UnitOfWork], command: ShowInvitation) -> Reply:
     """Render the invitation banner for the page that the email links to. It is empty after acceptance."""
     member = get_member(ctx, None)
     inviter = memberships.find_by_number(ctx.tx, ctx.group.id, member.added_by)
-    return Reply(views.invited_by(ctx.group, member, inviter.name) if member.invitation and inviter else ())
+    return Reply(
+        views.render_invitation_banner(ctx.group, member, inviter.name)
+        if member.invitation and inviter
+        else ()
+    )
 
 
-def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
+def decline_invitation(ctx: CommandContext[UnitOfWork], command: DeclineInvitation) -> Reply:
     """End the caller's invited membership. If they have already accepted, only stop their notification emails."""
     member = get_member(ctx, None)
     if member.invitation:
@@ -257,18 +279,18 @@ def decline(ctx: CommandContext[UnitOfWork], command: Decline) -> Reply:
         changes.log_member_event(ctx, "member.declined", member.number)
         ctx.emit(MemberLeft(member.number))
     elif settings := notifications.find_settings(ctx.tx, member.person_id):
-        frequency = replace(settings.rhythm, often=NotificationFrequency.CHANNEL)
-        notifications.store_mailbox(ctx.tx, replace(settings, rhythm=frequency, chosen=True))
-    reply = Reply.of(Text("You get no more e-mails from {group}.", group=ctx.group.name))
-    return replace(reply, is_farewell=True)
+        frequency = replace(settings.schedule, frequency=NotificationFrequency.CHANNEL)
+        notifications.save_settings(ctx.tx, replace(settings, schedule=frequency, has_chosen=True))
+    reply = Reply.from_text(Text("You get no more e-mails from {group}.", group=ctx.group.name))
+    return replace(reply, is_user_erased=True)
 
 
-def has_come(ctx: CommandContext[UnitOfWork], number: int) -> None:
+def accept_invitation(ctx: CommandContext[UnitOfWork], participant: int) -> None:
     """Mark a participant's open invitation as accepted, which may release further invitations."""
-    member = memberships.find_by_number(ctx.tx, ctx.group.id, number)
+    member = memberships.find_by_number(ctx.tx, ctx.group.id, participant)
     if member is None or not member.invitation:
         return
-    memberships.get_row(ctx.tx, member.id).invitation = InvitationStatus.NONE
+    memberships.get_membership_row(ctx.tx, member.id).invitation = InvitationStatus.NONE
     changes.log_member_event(ctx, "member.came", member.number)
-    delivery_log.wake(ctx.tx, member.person_id, ctx.now)
+    delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
     outbox.schedule_job(ctx.tx, SEND_INVITATIONS_JOB, str(ctx.group.id), ctx.now)

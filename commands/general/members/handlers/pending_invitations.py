@@ -2,46 +2,52 @@
 
 from __future__ import annotations
 
-from bot.addresses import mail_address
+from bot.addresses import parse_email_address
 from bot.errors import CommandError, invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.permissions import can_use
+from bot.framework.permissions import can_use_command
 from bot.framework.signature import get_signature
 from bot.i18n import Text
 from bot.models.interactions import Reply
 from bot.models.members import InvitationStatus
-from commands.general.members.commands import Invite
+from commands.general.members.commands import ReinviteMember
 from commands.general.members.handlers import invitations
 from commands.general.members.lookup import get_email_address, get_member
-from commands.general.members.permissions import must_reach_people
+from commands.general.members.permissions import require_email_delivery
 from commands.general.members.views import pending_invitations as views
-from commands.general.members.views.invitations import sent
+from commands.general.members.views.invitations import render_invitations_sent
 from storage.account import notifications
 from storage.members import memberships
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def show_all(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def list_pending_invitations(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """List the invited and unreachable members when the command has no arguments.
 
     Returns:
         None unless the caller may invite people, because the list contains email addresses.
     """
-    if ctx.group_or_none is None or not can_use(ctx, get_signature(Invite)):
+    if ctx.group_or_none is None or not can_use_command(ctx, get_signature(ReinviteMember)):
         return None
-    bounced = {number for number, _ in notifications.members_not_reached(ctx.tx, ctx.group.id)}
-    listed = memberships.invited(ctx.tx, ctx.group.id)
+    bounced = {number for number, _ in notifications.list_bouncing_members(ctx.tx, ctx.group.id)}
+    listed = memberships.list_invited(ctx.tx, ctx.group.id)
     members = (memberships.find_by_number(ctx.tx, ctx.group.id, number) for number in bounced)
     listed += [member for member in members if member is not None and not member.invitation]
     rows = [
-        views.Shown(member, get_email_address(ctx.tx, ctx.web, member), is_refused=member.number in bounced)
+        views.InvitationRow(
+            member, get_email_address(ctx.tx, ctx.web, member), has_bounced=member.number in bounced
+        )
         for member in listed
     ]
-    return views.listed(ctx.group.id, rows) if rows else Reply.of(Text("Everybody who was invited has come."))
+    return (
+        views.render_invitation_list(ctx.group.id, rows)
+        if rows
+        else Reply.from_text(Text("Everybody who was invited has come."))
+    )
 
 
-def invite_again(ctx: CommandContext[UnitOfWork], command: Invite) -> Reply:
+def reinvite_member(ctx: CommandContext[UnitOfWork], command: ReinviteMember) -> Reply:
     """Invite a member at a new address, or send a reminder. Each address gets at most one reminder."""
     member = get_member(ctx, command.who)
     lacks_address = invitations.lacks_address(ctx.tx, member)
@@ -52,7 +58,7 @@ def invite_again(ctx: CommandContext[UnitOfWork], command: Invite) -> Reply:
                 name=member.name,
             )
         )
-    must_reach_people(ctx)
+    require_email_delivery(ctx)
     if command.address:
         return _change_address(ctx, member, command.address)
     if lacks_address:
@@ -61,16 +67,18 @@ def invite_again(ctx: CommandContext[UnitOfWork], command: Invite) -> Reply:
         raise CommandError(
             Text("{name} gets no more e-mails at this address. Do you know another one?", name=member.name)
         )
-    invitations.send(ctx.tx, member.id, InvitationStatus.REMINDED, ctx.now)
-    return views.invited_again(member.name)
+    invitations.enqueue_invitation(ctx.tx, member.id, InvitationStatus.REMINDED, ctx.now)
+    return views.render_reinvited(member.name)
 
 
-def _change_address(ctx: CommandContext[UnitOfWork], seat: Member, typed: str) -> Reply:
+def _change_address(ctx: CommandContext[UnitOfWork], member: Member, text: str) -> Reply:
     """Move an invitation to a new address. The owner of the old address keeps their other memberships."""
     try:
-        address = mail_address(typed)
+        address = parse_email_address(text)
     except ValueError as error:
-        raise invalid_argument("address", Text("{address} is no e-mail address.", address=typed)) from error
-    invitations.attach_address(ctx, seat, address)
-    unsent_count, is_quota_spent = invitations.send_some(ctx, ctx.group)
-    return sent((seat.name,), (), (), unsent_count if is_quota_spent else 0, 0, is_spent=is_quota_spent)
+        raise invalid_argument("address", Text("{address} is no e-mail address.", address=text)) from error
+    invitations.attach_address(ctx, member, address)
+    unsent_count, is_quota_spent = invitations.send_invitation_batch(ctx, ctx.group)
+    return render_invitations_sent(
+        (member.name,), (), (), unsent_count if is_quota_spent else 0, 0, is_quota_spent=is_quota_spent
+    )

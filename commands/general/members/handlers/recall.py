@@ -14,22 +14,22 @@ from bot.framework.buttons import make_inverse_buttons
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged, PollEnding
 from bot.framework.params import PersonRef
-from bot.i18n import ShortDateTime, ShortDay, Text, verbatim
+from bot.i18n import ShortDateTime, ShortDay, Text, verbatim_text
 from bot.models.interactions import Reply, RequestSource
 from bot.models.members import JoinMethod, Role
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.role_labels import format_role
-from commands.general.members.commands import Replace
+from commands.general.members.commands import ProposeRecall
 from commands.general.members.lookup import find_own_membership, get_member
-from commands.general.members.permissions import can_propose
+from commands.general.members.permissions import can_propose_recall
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import change_notices, delivery_log
 from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.members.terms_of_office import Office
-from storage.polls import consequences, office_votes, personnel, voter_rolls
-from storage.polls.office_votes import Recall, Roll
+from storage.polls import binding_polls, office_votes, personnel, voter_rolls
+from storage.polls.office_votes import OfficeRoll, Recall
 from storage.polls.polls import PollBase
 from storage.session import UnitOfWork
 
@@ -38,27 +38,29 @@ MAX_ROLL_FOR_HALF = 100
 """The largest roll for which half must vote. Larger groups never reach that, so the usual quorum applies."""
 
 
-def is_implied(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
+def should_open_recall(ctx: CommandContext[UnitOfWork], member: Member) -> bool:
     """Return whether removing or demoting this member should open a recall instead.
 
     That is so for an appointed coordinator. For an elected one, or while the members are voting on an
     office, the command is refused and says why.
     """
-    is_appointed = offices.is_protected(ctx, seat) and not offices.has_mandate(seat, ctx.now)
-    return is_appointed and not office_votes.list_pending(ctx.tx, seat.group_id) and can_propose(ctx)
+    is_appointed = offices.is_protected(ctx, member) and not offices.has_mandate(member, ctx.now)
+    return is_appointed and not office_votes.list_pending(ctx.tx, member.group_id) and can_propose_recall(ctx)
 
 
-def propose(ctx: CommandContext[UnitOfWork], command: Replace) -> Reply:
+def propose_recall(ctx: CommandContext[UnitOfWork], command: ProposeRecall) -> Reply:
     """Ask the members to replace an office holder, or with `by` alone to add a coordinator."""
     if command.who is None and command.by is None:
         if ctx.request.source is not RequestSource.FORM:
-            raise FormRequired(Replace.path)
+            raise FormRequired(ProposeRecall.path)
         raise invalid_argument("by", Text("Name the person to replace, the person to elect, or both."))
     holder = get_member(ctx, command.who) if command.who else None
     return open_recall(ctx, holder, command.by)
 
 
-def open_recall(ctx: CommandContext[UnitOfWork], holder: Member | None, by: PersonRef | None = None) -> Reply:
+def open_recall(
+    ctx: CommandContext[UnitOfWork], holder: Member | None, nominee: PersonRef | None = None
+) -> Reply:
     """Open a poll to recall an office holder or to add a coordinator.
 
     Args:
@@ -72,25 +74,25 @@ def open_recall(ctx: CommandContext[UnitOfWork], holder: Member | None, by: Pers
     group, proposer = ctx.group, find_own_membership(ctx)
     assert proposer is not None, "the permission was checked"
     role, roll = _get_office(ctx, holder), _make_roll(ctx)
-    successor = _get_successor(ctx, by, proposer, roll)
+    successor = _get_successor(ctx, nominee, proposer, roll)
     _require_can_succeed(successor, holder, role)
     recall = Recall(
         group.id,
         holder.number if holder else 0,
         successor.number,
         role,
-        holder.term_until if holder and holder.role is role else None,
+        holder.term_ends_at if holder and holder.role is role else None,
     )
     ctx = replace(ctx, membership_or_none=ctx.membership_or_none or proposer)
     _require_not_repeated(ctx, str(recall))
     opening.require_daily_quota(ctx)
     poll = opening.open_office_vote(
         ctx,
-        format_text(_make_question(recall), group.reader, PlainMarkup()),
-        purpose=office_votes.RECALL,
+        format_text(_make_question(recall), group.locale, PlainMarkup()),
+        purpose=office_votes.RECALL_PURPOSE,
         subject=str(recall),
-        people=tuple(filter(None, (recall.successor, recall.holder))),
-        needs_half=len(roll.voters) + roll.reserved.total() <= MAX_ROLL_FOR_HALF,
+        participants=tuple(filter(None, (recall.successor, recall.holder))),
+        needs_half_turnout=len(roll.voters) + roll.reserved.total() <= MAX_ROLL_FOR_HALF,
     )
     for member in filter(None, (holder, successor)):
         if member.id != proposer.id:
@@ -98,28 +100,28 @@ def open_recall(ctx: CommandContext[UnitOfWork], holder: Member | None, by: Pers
     deadline_note = Text(
         "Members vote until {closes}. Nothing changes before then.", closes=ShortDateTime(poll.closes_at)
     )
-    undo_buttons = make_inverse_buttons("poll withdraw", *group.mark, ("poll", poll.key))
+    undo_buttons = make_inverse_buttons("poll withdraw", *group.button_payload, ("poll", poll.key))
     return Reply(
         (
-            StatusLine(Text("Posted:"), verbatim(poll.question)),
+            StatusLine(Text("Posted:"), verbatim_text(poll.question)),
             Paragraph(deadline_note),
             ButtonRow(undo_buttons),
         )
     )
 
 
-def _notify_party(ctx: CommandContext[UnitOfWork], poll: PollBase, seat: Member) -> None:
+def _notify_party(ctx: CommandContext[UnitOfWork], poll: PollBase, member: Member) -> None:
     """Tell somebody at once that the question names them: with their ballot, or with a notice if they have no vote."""
     tx = ctx.tx
     tx.write_deferred()  # The poll's audit entry is read below.
-    can_vote = voter_rolls.by_number(tx, poll.id, seat.number) is not None
-    if not can_vote and (entry := audit.latest_of_kind(tx, poll.group_id, poll.short, "poll.opened")):
-        change_notices.add_change_notice(ctx, entry.seq, poll.question, [seat.person_id])
-    delivery_log.wake(tx, seat.person_id, ctx.now, urgent=True, repeat=poll.key if can_vote else "")
+    can_vote = voter_rolls.find_by_number(tx, poll.id, member.number) is not None
+    if not can_vote and (entry := audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, "poll.opened")):
+        change_notices.add_change_notice(ctx, entry.seq, poll.question, [member.person_id])
+    delivery_log.wake_planner(tx, member.person_id, ctx.now, urgent=True, repeat=poll.key if can_vote else "")
 
 
 def _make_question(recall: Recall) -> Text:
-    name, other = map(personnel.numbered, (recall.successor, recall.holder))
+    name, other = map(personnel.format_placeholder, (recall.successor, recall.holder))
     if not recall.holder:
         return Text("Shall {name} become a coordinator?", name=name)
     if recall.role is Role.COORDINATOR:
@@ -129,8 +131,8 @@ def _make_question(recall: Recall) -> Text:
     )
 
 
-def _make_roll(ctx: CommandContext[UnitOfWork]) -> Roll:
-    return office_votes.make_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now)
+def _make_roll(ctx: CommandContext[UnitOfWork]) -> OfficeRoll:
+    return office_votes.make_office_roll(ctx.tx, ctx.group.id, ctx.now, ctx.now)
 
 
 def _get_office(ctx: CommandContext[UnitOfWork], holder: Member | None) -> Role:
@@ -146,24 +148,26 @@ def _get_office(ctx: CommandContext[UnitOfWork], holder: Member | None) -> Role:
 
 
 def _get_successor(
-    ctx: CommandContext[UnitOfWork], by: PersonRef | None, proposer: Member, roll: Roll
+    ctx: CommandContext[UnitOfWork], nominee: PersonRef | None, proposer: Member, roll: OfficeRoll
 ) -> Member:
     """Return the successor's membership. It may have ended, if they are still on the roll."""
     member: Member | None = proposer
-    if by is not None:
-        member = memberships.find_latest(ctx.tx, ctx.group.id, by.person_id) if by.person_id else None
-    if member is None or (member.until is not None and not roll.includes(member.number)):
-        member = get_member(ctx, by)
-    if member.expected or not _can_take_office(member, is_on_roll=roll.includes(member.number)):
+    if nominee is not None:
+        member = (
+            memberships.find_latest(ctx.tx, ctx.group.id, nominee.person_id) if nominee.person_id else None
+        )
+    if member is None or (member.ended_at is not None and not roll.includes(member.number)):
+        member = get_member(ctx, nominee)
+    if member.is_expected or not _can_take_office(member, is_on_roll=roll.includes(member.number)):
         raise invalid_argument(
             "by", Text("{name} does not take part now. Name somebody else.", name=member.name)
         )
     return member
 
 
-def _can_take_office(seat: Member, *, is_on_roll: bool) -> bool:
-    was_excluded = seat.removed or seat.lost_role or (seat.pending and seat.until is None)
-    return seat.is_present or (is_on_roll and was_excluded)
+def _can_take_office(member: Member, *, is_on_roll: bool) -> bool:
+    was_excluded = member.removed or member.lost_role or (member.pending and member.ended_at is None)
+    return member.is_active or (is_on_roll and was_excluded)
 
 
 def _require_can_succeed(successor: Member, holder: Member | None, role: Role) -> None:
@@ -180,25 +184,25 @@ def _require_can_succeed(successor: Member, holder: Member | None, role: Role) -
 
 def _require_not_repeated(ctx: CommandContext[UnitOfWork], subject: str) -> None:
     """Limit repetition. A cancelled question bars only its proposer, or an ally could use it to block others."""
-    for poll in consequences.running(ctx.tx, ctx.group.id, office_votes.RECALL):
+    for poll in binding_polls.list_open_by_purpose(ctx.tx, ctx.group.id, office_votes.RECALL_PURPOSE):
         show = (make_button(Text("Show it"), "poll show", ctx.group.id, poll=poll.key),)
         if poll.subject == subject:
             raise CommandError(Text("This question is open already."), buttons=show)
-        if poll.opener == ctx.membership.number:
+        if poll.proposer == ctx.membership.number:
             text = Text("You have already proposed a change of office. Wait until that poll is over.")
             raise CommandError(text, buttons=show)
-    last = consequences.last_about(ctx.tx, office_votes.RECALL, subject)
+    last = binding_polls.find_latest_by_subject(ctx.tx, office_votes.RECALL_PURPOSE, subject)
     if last is None or last.ended_at is None or ctx.now >= (allowed_at := last.ended_at + REPEAT_AFTER):
         return
     if last.state == "closed" or (
-        last.opener == ctx.membership.number and not opening.was_undone(ctx.tx, last)
+        last.proposer == ctx.membership.number and not opening.was_undone(ctx.tx, last)
     ):
         raise CommandError(
             Text("This was asked a short time ago. You can ask again on {day}.", day=ShortDay(allowed_at))
         )
 
 
-def carry_out(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
+def apply_recall(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
     """Apply a recall that has passed.
 
     The successor serves the rest of the term, or keeps their own if they hold that office already. If they have left,
@@ -208,59 +212,61 @@ def carry_out(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) ->
         CommandError: The successor has left, and nothing changes.
     """
     tx, poll = ctx.tx, event.poll
-    if poll.purpose != office_votes.RECALL or event.ending is not PollEnding.PASSED:
+    if poll.purpose != office_votes.RECALL_PURPOSE or event.ending is not PollEnding.PASSED:
         return
     recall = Recall.parse(poll.subject)
-    holder, successor = (_find_latest_seat(ctx, number) for number in (recall.holder, recall.successor))
+    holder, successor = (
+        _find_latest_by_participant(ctx, number) for number in (recall.holder, recall.successor)
+    )
     assert successor is not None, "a membership is never deleted"
-    is_on_roll = voter_rolls.by_number(tx, poll.id, successor.number) is not None
+    is_on_roll = voter_rolls.find_by_number(tx, poll.id, successor.number) is not None
     can_succeed = _can_take_office(successor, is_on_roll=is_on_roll)
     if not can_succeed and (holder is None or memberships.is_last_coordinator(tx, holder)):
         retry_button = make_button(
-            Text("Ask again"), Replace.path, recall.group_id, who=f"#{recall.holder}", window="yes"
+            Text("Ask again"), ProposeRecall.path, recall.group_id, who=f"#{recall.holder}", window="yes"
         )
         text = Text("The person who was to follow has left. Ask again with another name.")
         raise CommandError(text, buttons=(retry_button,) if holder else ())
     if holder is not None:
         elections.forfeit_vacancies(tx, recall.group_id, holder.number, recall.role.value)
-        if offices.vote_out(ctx, holder, recall.role, recall.until):
+        if offices.vote_out(ctx, holder, recall.role, recall.term_ends_at):
             _log_change(ctx, poll, holder)
-        elections.settle_place(tx, recall.group_id, holder.number)
+        elections.clear_held_seats(tx, recall.group_id, holder.number)
     if can_succeed and successor.role.rank <= recall.role.rank:
         _reinstate(ctx, successor)
-        term_ends_at = recall.until if recall.until and recall.until > ctx.now else None
+        term_ends_at = recall.term_ends_at if recall.term_ends_at and recall.term_ends_at > ctx.now else None
         if successor.role is recall.role and offices.holds_office(successor):
-            term_ends_at = successor.term_until
+            term_ends_at = successor.term_ends_at
         offices.change_office(
-            ctx, successor, Office(recall.role, term_ends_at, successor.votes or is_on_roll), poll
+            ctx, successor, Office(recall.role, term_ends_at, successor.can_vote or is_on_roll), poll
         )
         _log_change(ctx, poll, successor)
     ctx.emit(MembersChanged(tuple(member.number for member in (holder, successor) if member)))
 
 
-def _find_latest_seat(ctx: CommandContext[UnitOfWork], number: int) -> Member | None:
+def _find_latest_by_participant(ctx: CommandContext[UnitOfWork], participant: int) -> Member | None:
     """Return the newest membership of the person who was this participant."""
-    member = memberships.find_latest_by_number(ctx.tx, ctx.group.id, number)
+    member = memberships.find_latest_by_number(ctx.tx, ctx.group.id, participant)
     return member and (memberships.find_latest(ctx.tx, ctx.group.id, member.person_id) or member)
 
 
-def _reinstate(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
+def _reinstate(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     """Readmit a successor whom others excluded after the record date."""
-    if seat.is_present:
+    if member.is_active:
         return
-    if seat.pending:
-        memberships.let_in(ctx.tx, seat, JoinMethod.LET_IN, ctx.now)
-    memberships.give_back(ctx.tx, seat.id)
-    row = memberships.get_row(ctx.tx, seat.id)
-    row.held_by, row.lost_role, row.gone_at = "", False, None
-    subject = audit.NewEntity(seat.group_id, f"#{seat.number}")
-    audit.log_event(ctx, "member.returned", subject, {"participant": seat.number}, by=None)
+    if member.pending:
+        memberships.approve_member(ctx.tx, member, JoinMethod.APPROVED, ctx.now)
+    memberships.restore_membership(ctx.tx, member.id)
+    row = memberships.get_membership_row(ctx.tx, member.id)
+    row.platform_role_id, row.lost_role, row.deactivated_at = "", False, None
+    subject = audit.AuditSubject(member.group_id, f"#{member.number}")
+    audit.log_event(ctx, "member.returned", subject, {"participant": member.number}, actor=None)
 
 
 def _log_change(ctx: CommandContext[UnitOfWork], poll: PollBase, before: Member) -> None:
     member = memberships.find_member(ctx.tx, before.id) or before
-    facts = {"participant": member.number, "poll": poll.short, **Office.of(member).facts}
-    subject = audit.NewEntity(member.group_id, f"#{member.number}")
-    seq = audit.log_event(ctx, "member.replaced", subject, facts, by=None)
-    offices.announce(ctx, seq)
+    facts = {"participant": member.number, "poll": poll.short_id, **Office.from_member(member).audit_facts}
+    subject = audit.AuditSubject(member.group_id, f"#{member.number}")
+    seq = audit.log_event(ctx, "member.replaced", subject, facts, actor=None)
+    offices.announce_change(ctx, seq)
     change_notices.add_change_notice(ctx, seq, poll.question, [member.person_id])

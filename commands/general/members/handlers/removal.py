@@ -14,17 +14,17 @@ from bot.framework.events import MembersChanged, MembersRemoved
 from bot.framework.member_events import RoleMappingRemoved
 from bot.framework.params import PersonRef
 from bot.framework.payloads import KEY_MARK
-from bot.framework.signature import GROUP
+from bot.framework.signature import GROUP_PARAM
 from bot.framework.undo import UNDO_PERIOD, make_undo_buttons
 from bot.i18n import Text
 from bot.models.interactions import Form, Reply, Suggestion, UserGroup
 from bot.models.members import JoinMethod
 from bot.ports import Draft
-from commands.general.members.commands import FINALIZE_REMOVAL_JOB, Remove, Restore
+from commands.general.members.commands import FINALIZE_REMOVAL_JOB, ReinstateMembers, RemoveMembers
 from commands.general.members.handlers import changes, recall
-from commands.general.members.handlers.add import everybody
+from commands.general.members.handlers.add import resolve_user_group
 from commands.general.members.lookup import get_member
-from commands.general.members.notifications import NEVER_BELONGED
+from commands.general.members.notifications import VOTES_VOIDED_MESSAGE
 from commands.general.members.views import members as views
 from storage.account import delivery_log
 from storage.engine import outbox
@@ -33,11 +33,11 @@ from storage.members import memberships, offices
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-LATELY = timedelta(days=30)
+VOIDING_PERIOD = timedelta(days=30)
 """How long after somebody joined without approval their votes can be voided."""
 
 
-def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
+def remove_members(ctx: CommandContext[UnitOfWork], command: RemoveMembers) -> Reply:
     """Remove members, or the mapping of a platform role. Removing an appointed coordinator opens a recall instead.
 
     A reason is required, and removing several people needs confirmation. The removal can be undone unless
@@ -45,48 +45,54 @@ def remove(ctx: CommandContext[UnitOfWork], command: Remove) -> Reply:
     """
     if isinstance(command.who, UserGroup) and (texts := ctx.emit(RoleMappingRemoved(command.who))):
         return Reply(tuple(map(Paragraph, texts)))
-    members = _meant(ctx, command)
-    if len(members) == 1 and recall.is_implied(ctx, members[0]):
+    members = _resolve_members(ctx, command)
+    if len(members) == 1 and recall.should_open_recall(ctx, members[0]):
         return recall.open_recall(ctx, members[0])
     for member in members:
         offices.require_can_remove(ctx, member)
     if not command.reason:
-        raise FormRequired(Remove.path)
+        raise FormRequired(RemoveMembers.path)
     if command.never:
-        _must_be_strangers(members, ctx.now)
+        _require_can_void_votes(members, ctx.now)
     if len(members) > 1 and not command.sure:
-        return views.confirm_removal(ctx.group, members, command.reason, _save_draft(ctx, command, members))
+        return views.render_removal_confirmation(
+            ctx.group, members, command.reason, _save_draft(ctx, command, members)
+        )
     is_final = command.never or command.cancel
     for member in members:
-        if member.until is not None:
+        if member.ended_at is not None:
             continue
         changes.end_membership(
-            ctx, member, command.reason, until_gone=timedelta() if is_final else UNDO_PERIOD
+            ctx, member, command.reason, handover_delay=timedelta() if is_final else UNDO_PERIOD
         )
-        delivery_log.wake(ctx.tx, member.person_id, ctx.now)
+        delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
     participants = tuple(member.number for member in members)
-    ctx.emit(MembersRemoved(participants=participants, never=command.never, cancels=command.cancel))
-    undo_buttons = () if is_final else make_undo_buttons(ctx, Remove, seats=[member.id for member in members])
-    reply = views.removed(members, command.reason, undo_buttons)
+    ctx.emit(
+        MembersRemoved(participants=participants, never_eligible=command.never, cancel_posts=command.cancel)
+    )
+    undo_buttons = (
+        () if is_final else make_undo_buttons(ctx, RemoveMembers, seats=[member.id for member in members])
+    )
+    reply = views.render_removed(members, command.reason, undo_buttons)
     if not command.never:
         return reply
     subject = "/".join(map(str, (ctx.group.id, ctx.membership.number, *participants)))
     for channel in groups.list_channel_addresses(ctx.tx, ctx.group.id):
-        outbox.enqueue_message(ctx.tx, NEVER_BELONGED, subject, channel, ctx.now)
-    poll_reply = ctx.registry.within(ctx, "removed members", participants)
+        outbox.enqueue_message(ctx.tx, VOTES_VOIDED_MESSAGE, subject, channel, ctx.now)
+    poll_reply = ctx.registry.collect_related_details(ctx, "removed members", participants)
     return replace(reply, blocks=(*reply.blocks, *poll_reply.blocks))
 
 
-def _save_draft(ctx: CommandContext[UnitOfWork], command: Remove, leaving: Sequence[Member]) -> str:
+def _save_draft(ctx: CommandContext[UnitOfWork], command: RemoveMembers, members: Sequence[Member]) -> str:
     """Save the command with the people whom it means now, for the button that confirms it."""
     arguments = {
-        GROUP: f"{KEY_MARK}{ctx.group.id}",
-        "who": KEY_MARK + "|".join(f"#{member.number}" for member in leaving),
+        GROUP_PARAM: f"{KEY_MARK}{ctx.group.id}",
+        "who": KEY_MARK + "|".join(f"#{member.number}" for member in members),
         "reason": command.reason,
         **{name: "yes" for name, is_set in (("cancel", command.cancel), ("never", command.never)) if is_set},
     }
     key = ctx.generate_key()
-    ctx.tx.keep_draft(key, Draft(str(ctx.account), Remove.path, arguments), ctx.now)
+    ctx.tx.save_draft(key, Draft(str(ctx.account), RemoveMembers.path, arguments), ctx.now)
     return key
 
 
@@ -97,10 +103,10 @@ def undo_removal(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> 
         for membership_id in before["seats"]
         if (member := memberships.find_member(ctx.tx, membership_id))
     ]
-    return restore(ctx, Restore(who=tuple(removed)))
+    return reinstate_members(ctx, ReinstateMembers(who=tuple(removed)))
 
 
-def restore(ctx: CommandContext[UnitOfWork], command: Restore) -> Reply:
+def reinstate_members(ctx: CommandContext[UnitOfWork], command: ReinstateMembers) -> Reply:
     """Restore removed members' memberships as if they had never been removed."""
     for member in command.who:
         if memberships.find_by_number(ctx.tx, ctx.group.id, member.number) is not None:
@@ -111,45 +117,52 @@ def restore(ctx: CommandContext[UnitOfWork], command: Restore) -> Reply:
         )
         outbox.cancel_jobs(ctx.tx, FINALIZE_REMOVAL_JOB, str(member.id))
     ctx.emit(MembersChanged(tuple(member.number for member in command.who)))
-    return views.restored([member.name for member in command.who])
+    return views.render_reinstated([member.name for member in command.who])
 
 
-def _meant(ctx: CommandContext[UnitOfWork], command: Remove) -> list[Member]:
+def _resolve_members(ctx: CommandContext[UnitOfWork], command: RemoveMembers) -> list[Member]:
     """Return the named members, or those people in a named user group who are members."""
     if isinstance(command.who, UserGroup):
-        named = [person for person in everybody(ctx, command.who, []) if person.person_id is not None]
+        named = [
+            person for person in resolve_user_group(ctx, command.who, []) if person.person_id is not None
+        ]
         latest = [memberships.find_latest(ctx.tx, ctx.group.id, person.person_id or 0) for person in named]
-        current = [member for member in latest if member is not None and member.until is None]
+        current = [member for member in latest if member is not None and member.ended_at is None]
         if not current:
             raise not_found(Text("Nobody in {user_group} is a member here.", user_group=command.who.name))
         return current
     persons = command.who if isinstance(command.who, tuple) else (command.who,)
     members_by_id = {
-        member.id: member for member in (_seat(ctx, person, never=command.never) for person in persons)
+        member.id: member
+        for member in (
+            _get_removable_member(ctx, person, include_removed=command.never) for person in persons
+        )
     }
     if ctx.membership.id in members_by_id:
         raise invalid_argument("who", Text("This is you."))
     return [*members_by_id.values()]
 
 
-def _seat(ctx: CommandContext[UnitOfWork], who: PersonRef, *, never: bool) -> Member:
+def _get_removable_member(
+    ctx: CommandContext[UnitOfWork], person: PersonRef, *, include_removed: bool
+) -> Member:
     """Return a person's membership. One that was already removed can be included, so that its votes can be voided."""
-    if never and who.seat_id is None and who.person_id is not None:
-        member = memberships.find_latest(ctx.tx, ctx.group.id, who.person_id)
+    if include_removed and person.membership_id is None and person.person_id is not None:
+        member = memberships.find_latest(ctx.tx, ctx.group.id, person.person_id)
         if member is not None and member.removed:
             return member
-    return get_member(ctx, who)
+    return get_member(ctx, person)
 
 
-def _let_themselves_in(seat: Member, at: datetime) -> bool:
-    joined_unreviewed = seat.arrival in (JoinMethod.JOINED, JoinMethod.FOUNDER) and seat.number != 1
-    return joined_unreviewed and at - seat.since < LATELY
+def _is_recent_self_join(member: Member, now: datetime) -> bool:
+    joined_unreviewed = member.join_method in (JoinMethod.JOINED, JoinMethod.FOUNDER) and member.number != 1
+    return joined_unreviewed and now - member.joined_at < VOIDING_PERIOD
 
 
-def _must_be_strangers(leaving: Sequence[Member], at: datetime) -> None:
+def _require_can_void_votes(members: Sequence[Member], now: datetime) -> None:
     """Check that all these members joined recently without approval, so that unwelcome votes cannot be voided."""
-    for member in leaving:
-        if not _let_themselves_in(member, at):
+    for member in members:
+        if not _is_recent_self_join(member, now):
             text = Text(
                 "The votes of {name} stay. Only new people who joined by themselves can lose theirs.",
                 name=member.name,
@@ -157,7 +170,7 @@ def _must_be_strangers(leaving: Sequence[Member], at: datetime) -> None:
             raise invalid_argument("never", text)
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_removal_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Name the member in the form and require a reason. Voiding their votes is offered only where it is allowed."""
     form = form.map_fields(lambda field: replace(field, required=field.required or field.name == "reason"))
     person = known.get("who")
@@ -165,7 +178,7 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
         return form
     member = get_member(ctx, person)
     checkboxes = [Suggestion("cancel", Text("Cancel what {name} posted", name=member.name))]
-    can_void = _let_themselves_in(member, ctx.now)
+    can_void = _is_recent_self_join(member, ctx.now)
     if can_void:
         checkboxes.append(Suggestion("never", Text("{name} never belonged here", name=member.name)))
     adapted = form.map_fields(

@@ -1,26 +1,20 @@
 """Member sync: applying a platform's changes to people, roles and channels to the groups there."""
 
 from __future__ import annotations
+
 from bot.framework import hooks
 from bot.framework.events import MembersChanged
-from bot.framework.feature import Feature
-from bot.framework.feature import Handler
-from bot.framework.feature import Job
-from bot.framework.feature import Lookup
-from bot.framework.member_events import PersonSeen
-from bot.framework.member_events import RoleMappingAdded
-from bot.framework.member_events import RoleMappingRemoved
-from bot.framework.member_events import StakeholderChosen
+from bot.framework.feature import Feature, Handler, Job, Lookup
+from bot.framework.member_events import (
+    MemberStatusReported,
+    RoleMappingAdded,
+    RoleMappingRemoved,
+    StakeholderChosen,
+)
 from bot.framework.summaries import SummarySection
 from bot.i18n import Text
-from commands.general.members.sync import commands
-from commands.general.members.sync import jobs
-from commands.general.members.sync import lookup
-from commands.general.members.sync import notifications
-from commands.general.members.sync import summaries
-from commands.general.members.sync.handlers import changed_ids
-from commands.general.members.sync.handlers import presence
-from commands.general.members.sync.handlers import role_mappings
+from commands.general.members.sync import commands, jobs, lookup, notifications, summaries
+from commands.general.members.sync.handlers import changed_ids, presence, role_mappings
 from storage.members import role_mappings as mapping_storage
 from storage.members import sync_state
 from storage.session import UnitOfWork
@@ -29,34 +23,49 @@ feature = Feature[UnitOfWork](
     name="place",
     description=Text("who comes and goes"),
     commands=(
-        Handler(commands.Seen, presence.seen),
-        Handler(commands.Open, presence.opened),
-        Handler(commands.Moved, presence.moved),
-        Handler(commands.Renamed, changed_ids.renamed),
-        Handler(commands.Counted, role_mappings.counted),
-        Handler(commands.Deleted, presence.deleted),
-        Handler(commands.ReplaceRole, role_mappings.replace_role, customize_form=role_mappings.window),
+        Handler(commands.SyncMemberStatus, presence.sync_member_status),
+        Handler(commands.ResumeChannel, presence.resume_channel),
+        Handler(commands.UpdateChannelId, presence.update_channel_id),
+        Handler(commands.UpdateAccountIds, changed_ids.update_account_ids),
+        Handler(commands.UpdateRoleCounts, role_mappings.update_role_counts),
+        Handler(commands.MarkRolesDeleted, presence.mark_roles_deleted),
+        Handler(
+            commands.ReplaceDeletedRole,
+            role_mappings.replace_deleted_role,
+            customize_form=role_mappings.customize_role_form,
+        ),
     ),
-    jobs=(Job(commands.END_MEMBERSHIP_JOB, commands.GONE, jobs.end_lapsed_membership),),
+    jobs=(Job(commands.END_MEMBERSHIP_JOB, commands.DEACTIVATED_MEMBER_ENTITY, jobs.end_lapsed_membership),),
     entities=(
-        Lookup(commands.GONE, lookup.find_gone, lambda ctx, text, is_eligible: ()),
         Lookup(
-            commands.ROLE, lookup.find, lambda ctx, text, is_eligible: (), lambda mapping: str(mapping.platform_role_id)
+            commands.DEACTIVATED_MEMBER_ENTITY,
+            lookup.get_deactivated_member,
+            lambda ctx, text, is_eligible: (),
+        ),
+        Lookup(
+            commands.DELETED_ROLE_ENTITY,
+            lookup.get_deleted_role,
+            lambda ctx, text, is_eligible: (),
+            lambda mapping: str(mapping.platform_role_id),
         ),
     ),
     listeners={
-        MembersChanged: presence.members_changed,
-        PersonSeen: presence.person_seen,
-        RoleMappingRemoved: role_mappings.dropped,
-        RoleMappingAdded: role_mappings.followed,
-        StakeholderChosen: role_mappings.chosen,
+        MembersChanged: presence.handle_members_changed,
+        MemberStatusReported: presence.sync_caller,
+        RoleMappingRemoved: role_mappings.remove_role_mapping,
+        RoleMappingAdded: role_mappings.add_role_mapping,
+        StakeholderChosen: role_mappings.apply_stakeholder_choice,
     },
     hooks=(
         hooks.inbox(
-            notifications.needs,
-            precheck=(sync_state.ANYBODY_GONE, sync_state.STANDS_IN, mapping_storage.GONE),
+            notifications.list_inbox_items,
+            precheck=(
+                sync_state.DEACTIVATED_INBOX_QUERY,
+                sync_state.ACTING_INBOX_QUERY,
+                mapping_storage.INBOX_QUERY,
+            ),
         ),
-        hooks.summary_items({SummarySection.COMING: summaries.ended}),
+        hooks.summary_items({SummarySection.UPCOMING: summaries.list_lapsed_items}),
     ),
     audit={
         "place.gone": Text("Channel left, or role lost"),

@@ -13,80 +13,84 @@ from storage.members.role_mappings import RoleMapping
 END_MEMBERSHIP_JOB: Final = "place ended"
 
 
-GONE = "gone member"
+DEACTIVATED_MEMBER_ENTITY = "gone member"
 """The entity kind of a member who has left the channel or lost their platform role."""
-ROLE = "deleted role"
+DELETED_ROLE_ENTITY = "deleted role"
 """The entity kind of a role mapping whose role was deleted on its platform."""
-AT_ONCE = 400
+MAX_ID_CHANGES = 400
 """The number of changed account ids that a platform reports at once."""
 
 
-class Seen(Command):
+class SyncMemberStatus(Command):
     """A report of a member's status. The request carries the status and the channel that it applies to."""
 
     path = "place seen"
     description = Text("Somebody left a channel, or is back")
-    permission = Permission.PLACE
+    permission = Permission.PLATFORM
     scope = Scope.NONE
 
 
-class Open(Command):
+class ResumeChannel(Command):
     path = "place open"
     description = Text("We can post in this channel again")
-    permission = Permission.PLACE
+    permission = Permission.PLATFORM
     scope = Scope.NONE
 
 
-class Moved(Command):
+class UpdateChannelId(Command):
     path = "place moved"
     description = Text("A channel has a new id")
-    permission = Permission.PLACE
+    permission = Permission.PLATFORM
     scope = Scope.NONE
     to: Annotated[str, TextParam(description=Text("the new address"))]
 
 
-class Renamed(Command):
+class UpdateAccountIds(Command):
     path = "place renamed"
     description = Text("People have new ids")
-    permission = Permission.PLACE
+    permission = Permission.PLATFORM
     scope = Scope.NONE
     long_running = True
     people: Annotated[
-        tuple[str, ...], ListParam(description=Text("old and new addresses, in turn"), max_items=2 * AT_ONCE)
+        tuple[str, ...],
+        ListParam(description=Text("old and new addresses, in turn"), max_items=2 * MAX_ID_CHANGES),
     ]
 
 
-class Counted(Command):
+class UpdateRoleCounts(Command):
     path = "place counted"
     description = Text("So many people have these roles")
-    permission = Permission.PLACE
+    permission = Permission.PLATFORM
     scope = Scope.NONE
     people: Annotated[
         tuple[str, ...], ListParam(description=Text("ids of roles and numbers, in turn"), max_items=500)
     ]
 
 
-class Deleted(Command):
+class MarkRolesDeleted(Command):
     path = "place deleted"
     description = Text("Some roles or user groups were deleted")
-    permission = Permission.PLACE
+    permission = Permission.PLATFORM
     scope = Scope.NONE
     roles: Annotated[tuple[str, ...], ListParam(description=Text("their ids"), max_items=500)]
 
 
-class ReplaceRole(Command):
+class ReplaceDeletedRole(Command):
     path = "place role"
     description = title = Text("Choose a role")
     permission = Permission.COORDINATOR
     example = "/place role @young @youth"
     form = FormSpec(Text("Save"))
-    old: Annotated[RoleMapping, EntityParam(ROLE, description=Text("the role that was deleted"), bare=True)]
+    old: Annotated[
+        RoleMapping,
+        EntityParam(DELETED_ROLE_ENTITY, description=Text("the role that was deleted"), bare=True),
+    ]
     role: Annotated[
         tuple[str, ...],
         ListParam(
             description=Text("the role in its place"),
             label=Text("Role or user group"),
             max_items=1,
-            roles=True,
+            allow_user_groups=True,
         ),
     ]

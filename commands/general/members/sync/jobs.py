@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft
-from commands.general.members.sync.handlers.presence import log_member_event, within
+from commands.general.members.sync.handlers.presence import log_sync_event, make_group_context
 from storage.members import offices, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def end_lapsed_membership(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
+def end_lapsed_membership(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     """End the membership of somebody who has not returned to the workspace, so that others take over their work."""
-    people.lock_group(ctx.tx, seat.group_id)
-    group_ctx = within(ctx, seat.group_id)
-    offices.end_membership(group_ctx, seat, log_member_event(group_ctx, "place.ended", seat))
-    group_ctx.emit(MemberLeft(seat.number))
+    people.lock_group(ctx.tx, member.group_id)
+    group_ctx = make_group_context(ctx, member.group_id)
+    offices.end_membership(group_ctx, member, log_sync_event(group_ctx, "place.ended", member))
+    group_ctx.emit(MemberLeft(member.number))

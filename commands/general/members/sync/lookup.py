@@ -11,26 +11,28 @@ from storage.members.role_mappings import RoleMapping
 from storage.session import UnitOfWork
 
 
-def find_gone(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> Member:
+def get_deactivated_member(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> Member:
     """Return a deactivated member by membership id, which is how jobs refer to them.
 
     Raises:
         CommandError: The member is active again, or the membership has ended.
     """
-    member = memberships.find_member(ctx.tx, int(typed)) if typed.isdecimal() else None
-    if member is None or member.gone_at is None or member.until is not None:
+    member = memberships.find_member(ctx.tx, int(text)) if text.isdecimal() else None
+    if member is None or member.deactivated_at is None or member.ended_at is not None:
         raise not_found(Text("This person is not gone."))
     return member
 
 
-def find(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> RoleMapping:
+def get_deleted_role(ctx: CommandContext[UnitOfWork], text: str, is_key: bool) -> RoleMapping:
     """Return the mapping of a deleted platform role by the role's id or name.
 
     Raises:
         CommandError: The group has no such mapping.
     """
-    deleted = (mapping for mapping in role_mappings.list_for_group(ctx.tx, ctx.group.id) if mapping.gone)
-    match = next((mapping for mapping in deleted if typed in (mapping.mark, mapping.name)), None)
+    deleted = (
+        mapping for mapping in role_mappings.list_for_group(ctx.tx, ctx.group.id) if mapping.is_deleted
+    )
+    match = next((mapping for mapping in deleted if text in (mapping.platform_role_id, mapping.name)), None)
     if match is None:
         raise not_found(Text("No role of this group was deleted."))
     return match

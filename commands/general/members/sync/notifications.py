@@ -15,30 +15,32 @@ from storage.groups import groups
 from storage.members import role_mappings, sync_state
 from storage.session import UnitOfWork
 
-NAMED = 5
+MAX_NAMES = 5
 """The number of people who are named. Any others are counted."""
 
 
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the items of all groups in which the caller is a coordinator or an acting coordinator."""
-    assert ctx.person.id is not None, "somebody for whom things can wait"
+    assert ctx.person_id.id is not None, "somebody for whom things can wait"
     group_names = {
-        group.id: group.name for group in groups.list_for_person(ctx.tx, ctx.person.id) if group.coordinates
+        group.id: group.name
+        for group in groups.list_for_person(ctx.tx, ctx.person_id.id)
+        if group.is_coordinator
     }
-    for group_id, name in sync_state.stands_in(ctx.tx, ctx.person.id):
+    for group_id, name in sync_state.list_acting_coordinator_groups(ctx.tx, ctx.person_id.id):
         manage = make_button(Text("Manage group"), "manage", group_id)
         yield InboxItem(Text("Nobody coordinates {group} now. You can.", group=name), (manage,), page=manage)
         group_names[group_id] = name
     current_group = ctx.group_or_none
     for group_id, name in group_names.items():
         other_group_name = "" if current_group and current_group.id == group_id else name
-        yield from _gone(ctx.tx, group_id, other_group_name)
-        yield from _deleted(ctx.tx, group_id, other_group_name)
+        yield from _list_deactivated_items(ctx.tx, group_id, other_group_name)
+        yield from _list_deleted_role_items(ctx.tx, group_id, other_group_name)
 
 
-def _gone(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxItem]:
+def _list_deactivated_items(tx: UnitOfWork, group_id: int, other_group_name: str) -> Iterator[InboxItem]:
     """Yield one item for all who left the channel, and one for all who lost their platform role."""
-    deactivated = sync_state.gone(tx, group_id)
+    deactivated = sync_state.list_deactivated(tx, group_id)
     for lost_role in (False, True):
         members = [member for member in deactivated if member.lost_role is lost_role]
         if not members:
@@ -50,7 +52,7 @@ def _gone(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxItem]:
             Text(
                 "{left} {names}.",
                 left=Bold(headline),
-                names=list_with_overflow([member.name for member in members], NAMED),
+                names=list_with_overflow([member.name for member in members], MAX_NAMES),
             ),
             Text("They cannot read or vote until they are back."),
         )
@@ -58,20 +60,22 @@ def _gone(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxItem]:
         show = make_button(Text("Show members"), "member list", group_id)
         remove = make_button(Text("Remove them"), "member remove", group_id, who=participants)
         key = f"{'roleless' if lost_role else 'gone'} {group_id}"
-        yield InboxItem(phrases.with_group_name(elsewhere, text), (show, remove), key=key, page=show)
+        yield InboxItem(phrases.with_group_name(other_group_name, text), (show, remove), key=key, page=show)
 
 
-def _deleted(tx: UnitOfWork, group_id: int, elsewhere: str) -> Iterator[InboxItem]:
-    for role in role_mappings.gone(tx, group_id):
+def _list_deleted_role_items(tx: UnitOfWork, group_id: int, other_group_name: str) -> Iterator[InboxItem]:
+    for role in role_mappings.list_deleted_roles(tx, group_id):
         headline = Text("{role} is gone.", role=role.name)
-        members = Plural("Its {n} member can still vote.", "Its {n} members can still vote.", n=role.members)
-        text: LazyText = (
-            Text("{gone} {members}", gone=Bold(headline), members=members) if role.members else headline
+        members = Plural(
+            "Its {n} member can still vote.", "Its {n} members can still vote.", n=role.member_count
         )
-        choose = make_button(Text("Choose a role"), "place role", group_id, old=role.key)
+        text: LazyText = (
+            Text("{gone} {members}", gone=Bold(headline), members=members) if role.member_count else headline
+        )
+        choose = make_button(Text("Choose a role"), "place role", group_id, old=role.platform_role_id)
         yield InboxItem(
-            phrases.with_group_name(elsewhere, text),
+            phrases.with_group_name(other_group_name, text),
             (choose,),
-            key=f"role {role.key}",
+            key=f"role {role.platform_role_id}",
             page=buttons.make_members_button(group_id),
         )

@@ -10,13 +10,13 @@ from storage import audit
 from storage.session import UnitOfWork
 
 
-def ended(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
+def list_lapsed_items(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
     """Yield a line for coordinators that counts the memberships which ended after a month of deactivation."""
-    count = audit.happened_since(context.tx, context.group.id, "place.ended", context.since)
-    if context.coordinates and count:
+    count = audit.count_system_entries(context.tx, context.group.id, "place.ended", context.since)
+    if context.is_coordinator and count:
         text = Plural(
             "{n} person was gone for a month, and is no longer a member.",
             "{n} people were gone for a month, and are no longer members.",
             n=count,
         )
-        yield SummaryItem(context.now, text, urgent=True)
+        yield SummaryItem(context.now, text, is_urgent=True)

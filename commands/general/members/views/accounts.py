@@ -7,37 +7,39 @@ from collections.abc import Sequence
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, FieldList, Heading, Paragraph, Quote
 from bot.framework.buttons import make_inverse_buttons
-from bot.i18n import Code, LazyText, Text, TextArg, join_and, verbatim
+from bot.i18n import Code, LazyText, Text, TextArg, join_and, verbatim_text
 from bot.models.interactions import Reply
-from commands.general.members.rules import CODE_LIFE
-from commands.general.members.views.members import NONE
+from commands.general.members.rules import LINK_CODE_LIFETIME
+from commands.general.members.views.members import NONE_LABEL
 
-LINK, UNLINK = "member link", "member unlink"
-MINUTES = int(CODE_LIFE.total_seconds() // 60)
-_HERE = ButtonRow((Button(Text("Get them here"), LINK, (("messages", "yes"),)),))
+LINK_PATH, UNLINK_PATH = "member link", "member unlink"
+CODE_LIFETIME_MINUTES = int(LINK_CODE_LIFETIME.total_seconds() // 60)
+_REDIRECT_BUTTON_ROW = ButtonRow((Button(Text("Get them here"), LINK_PATH, (("messages", "yes"),)),))
 """The button that redirects private messages to the current account."""
 
 
-_SECRET = Text("Give it to nobody: it lets people act as you.")
-_AGAIN = Paragraph(Text("You have seen the code already. For a new one: {link}", link=Code(f"/{LINK}")))
+_SECRECY_WARNING = Text("Give it to nobody: it lets people act as you.")
+_ALREADY_SHOWN = Paragraph(
+    Text("You have seen the code already. For a new one: {link}", link=Code(f"/{LINK_PATH}"))
+)
 
 
-def address(account: AccountRef) -> str:
+def format_account(account: AccountRef) -> str:
     """Return an account as it is shown and typed, such as `slack/T1/U2` or `discord/5`."""
-    return "/".join(part for part in (account.platform, account.space, account.user) if part)
+    return "/".join(part for part in (account.platform, account.workspace, account.user) if part)
 
 
-def shown(account: AccountRef) -> Code:
+def format_account_code(account: AccountRef) -> Code:
     """Return an account's address in code style."""
-    return Code(address(account))
+    return Code(format_account(account))
 
 
-def addresses(accounts: Sequence[AccountRef]) -> TextArg:
+def format_account_list(accounts: Sequence[AccountRef]) -> TextArg:
     """Return the addresses of several accounts as a list in a sentence."""
-    return join_and(*map(shown, accounts))
+    return join_and(*map(format_account_code, accounts))
 
 
-def made(code: str, accounts: Sequence[AccountRef], browser: str) -> Reply:
+def render_link_code(code: str, accounts: Sequence[AccountRef], sign_in_url: str) -> Reply:
     """Render a new link code for a chat. It is shown only once.
 
     `sign_in_url` is the page where the code can also be entered, or "" if there is none.
@@ -45,50 +47,52 @@ def made(code: str, accounts: Sequence[AccountRef], browser: str) -> Reply:
     sentences: list[LazyText] = [
         Text(
             "Type {line} with your other account within {minutes} minutes. In Slack: {slack}",
-            minutes=MINUTES,
-            line=Code(f"/{LINK} {code}"),
-            slack=Code(f"/wg {LINK} {code}"),
+            minutes=CODE_LIFETIME_MINUTES,
+            line=Code(f"/{LINK_PATH} {code}"),
+            slack=Code(f"/wg {LINK_PATH} {code}"),
         ),
-        _SECRET,
+        _SECRECY_WARNING,
     ]
-    if browser:
-        sentences.append(Text("On a phone without an app, type it at {address}.", address=browser))
+    if sign_in_url:
+        sentences.append(Text("On a phone without an app, type it at {address}.", address=sign_in_url))
     blocks: list[Block] = [Heading(Text("Your code: {code}", code=Code(code))), *map(Paragraph, sentences)]
     if len(accounts) > 1:
         account_note = Text(
-            "Your accounts: {accounts}. Private messages go to the first.", accounts=addresses(accounts)
+            "Your accounts: {accounts}. Private messages go to the first.",
+            accounts=format_account_list(accounts),
         )
-        blocks += (Paragraph(account_note), _HERE)
-    return Reply(tuple(blocks), instead=(_AGAIN,))
+        blocks += (Paragraph(account_note), _REDIRECT_BUTTON_ROW)
+    return Reply(tuple(blocks), stored_blocks=(_ALREADY_SHOWN,))
 
 
-def made_on_page(code: str) -> Reply:
+def render_link_code_page(code: str) -> Reply:
     """Render a new link code for a browser, with the commands to type in Slack and Discord."""
     instructions = Text(
-        "Send this there within {minutes} minutes. You stay one member, with one vote.", minutes=MINUTES
+        "Send this there within {minutes} minutes. You stay one member, with one vote.",
+        minutes=CODE_LIFETIME_MINUTES,
     )
-    lines = ((Text("Slack"), f"/wg {LINK} {code}"), (Text("Discord"), f"/{LINK} {code}"))
+    lines = ((Text("Slack"), f"/wg {LINK_PATH} {code}"), (Text("Discord"), f"/{LINK_PATH} {code}"))
     return Reply(
         (
             Heading(Text("Use Slack or Discord, too")),
             Paragraph(instructions),
-            *(Quote(Text("{line}", line=Code(line)), platform, copied=True) for platform, line in lines),
-            Paragraph(_SECRET),
+            *(Quote(Text("{line}", line=Code(line)), platform, is_copyable=True) for platform, line in lines),
+            Paragraph(_SECRECY_WARNING),
         ),
-        instead=(_AGAIN,),
+        stored_blocks=(_ALREADY_SHOWN,),
     )
 
 
-def link_for(name: str, link: str, code: str) -> Reply:
+def render_member_link(name: str, link: str, code: str) -> Reply:
     """Render a sign-in link and code that a coordinator passes on to a member. They are shown only once."""
     sentences = (
         Text("Send this link to {name}, and to nobody else. It works for 30 days.", name=name),
-        verbatim(link),
+        verbatim_text(link),
         Text(
             "Or read this code to {name} on the phone: {code}. It works for {minutes} minutes.",
             name=name,
             code=Code(code),
-            minutes=MINUTES,
+            minutes=CODE_LIFETIME_MINUTES,
         ),
         Text(
             "Earlier links for {name} have ended."
@@ -98,27 +102,30 @@ def link_for(name: str, link: str, code: str) -> Reply:
         Text("To vote in elections and recalls, {name} needs an email address or a chat account.", name=name),
     )
     already_shown = Text("You were given the link already. Make a new one if you lost it.")
-    return Reply(tuple(map(Paragraph, sentences)), instead=(Paragraph(already_shown),))
+    return Reply(tuple(map(Paragraph, sentences)), stored_blocks=(Paragraph(already_shown),))
 
 
-Side = tuple[AccountRef, str, Sequence[str]]
+AccountSummary = tuple[AccountRef, str, Sequence[str]]
 """An account, its person's name, and the names of their groups."""
 
 
-def to_confirm(first: Side, second: Side, code: str) -> Reply:
+def render_link_confirmation(first: AccountSummary, second: AccountSummary, code: str) -> Reply:
     """Render the question whether two accounts should be linked. The first keeps its name and settings."""
     rows: list[tuple[LazyText, LazyText]] = []
     for account, name, groups in (first, second):
-        group_list = Text("{groups}", groups=join_and(*groups)) if groups else NONE
+        group_list = Text("{groups}", groups=join_and(*groups)) if groups else NONE_LABEL
         rows.append(
-            (verbatim(address(account)), Text("{name}. Member of: {groups}", name=name, groups=group_list))
+            (
+                verbatim_text(format_account(account)),
+                Text("{name}. Member of: {groups}", name=name, groups=group_list),
+            )
         )
     explanation = Text(
         "You will be one member with one vote in each group. Your name and settings come from {account}.",
-        account=shown(first[0]),
+        account=format_account_code(first[0]),
     )
     confirm_button = Button(
-        Text("Join them"), LINK, (("code", code), ("confirm", "yes")), style=ButtonStyle.PRIMARY
+        Text("Join them"), LINK_PATH, (("code", code), ("confirm", "yes")), style=ButtonStyle.PRIMARY
     )
     return Reply(
         (
@@ -131,23 +138,23 @@ def to_confirm(first: Side, second: Side, code: str) -> Reply:
     )
 
 
-def joined(account: AccountRef, first: AccountRef, messages_to: AccountRef) -> Reply:
+def render_link_success(account: AccountRef, first: AccountRef, messages_to: AccountRef) -> Reply:
     """Render the reply that two accounts are linked, and which account receives private messages."""
     linked = Text(
         "{account} and {first} are linked. To undo: {unlink}",
-        account=shown(account),
-        first=shown(first),
-        unlink=Code(f"/{UNLINK} {address(account)}"),
+        account=format_account_code(account),
+        first=format_account_code(first),
+        unlink=Code(f"/{UNLINK_PATH} {format_account(account)}"),
     )
-    messages = Text("Private messages go to {told}.", told=shown(messages_to))
-    return Reply((Paragraph(linked), Paragraph(messages), _HERE))
+    messages = Text("Private messages go to {told}.", told=format_account_code(messages_to))
+    return Reply((Paragraph(linked), Paragraph(messages), _REDIRECT_BUTTON_ROW))
 
 
-def code_used(account: AccountRef, name: str) -> tuple[Block, ...]:
+def render_code_used(account: AccountRef, name: str) -> tuple[Block, ...]:
     """Render the notice to the issuing account that its code was used, with a button to unlink."""
     text = Text(
         "{name} used your code: {account} is linked with you. If that was not you, undo it.",
         name=name,
-        account=shown(account),
+        account=format_account_code(account),
     )
-    return Paragraph(text), ButtonRow(make_inverse_buttons(UNLINK, ("account", address(account))))
+    return Paragraph(text), ButtonRow(make_inverse_buttons(UNLINK_PATH, ("account", format_account(account))))

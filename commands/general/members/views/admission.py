@@ -10,17 +10,19 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, LazyText, Plural, StakeholderName, Text
 from bot.models.interactions import Reply
 from bot.models.members import Role
-from bot.rendering.phrases import and_more, join_lines, with_group_name
+from bot.rendering.phrases import format_overflow_count, join_lines, with_group_name
 from bot.rendering.role_labels import capitalize_first, format_role
-from commands.general.members.views.members import coordinator_names, some
+from commands.general.members.views.members import format_coordinator_names, format_names
 from storage.groups.groups import JoinedGroup
 from storage.members.memberships import Member
 
-LISTED = 10
+MAX_LISTED_REQUESTS = 10
 """The number of requests that are listed with their buttons."""
 
 
-def asked_to_let_in(coordinators: Sequence[str], waits: LazyText | None, *, can_read: bool) -> Reply:
+def render_awaiting_approval(
+    coordinators: Sequence[str], deferred_note: LazyText | None, *, can_read: bool
+) -> Reply:
     """Render the reply that the coordinators were asked to approve the caller.
 
     `deferred_note` says what becomes of the command that led them to join, if there was one.
@@ -29,17 +31,19 @@ def asked_to_let_in(coordinators: Sequence[str], waits: LazyText | None, *, can_
         "{names} is asked to let you in.",
         "{names} are asked to let you in.",
         n=max(len(coordinators), 1),
-        names=coordinator_names(coordinators),
+        names=format_coordinator_names(coordinators),
     )
-    if waits is not None:
-        return Reply.of(Text("{asked} {waits}", asked=asked, waits=waits))
-    return Reply.of(Text("{asked} Until then you can read.", asked=asked) if can_read else asked)
+    if deferred_note is not None:
+        return Reply.from_text(Text("{asked} {waits}", asked=asked, waits=deferred_note))
+    return Reply.from_text(Text("{asked} Until then you can read.", asked=asked) if can_read else asked)
 
 
 # For coordinators
 
 
-def waits(group: str, seat: Member, address: str, listed: Member | None, together: int = 0) -> InboxItem:
+def render_join_request(
+    group_name: str, member: Member, address: str, listed: Member | None, related_count: int = 0
+) -> InboxItem:
     """Render the inbox item for a person who wants to join, or who has joined under a listed person's name.
 
     Args:
@@ -49,139 +53,156 @@ def waits(group: str, seat: Member, address: str, listed: Member | None, togethe
         listed: The unclaimed membership with the same name, if any.
         related_count: How many people asked from the same network today.
     """
-    claim_button = Button(Text("Give this seat"), "member confirm", (*seat.mark, ("seat", "yes")))
-    decline = (*seat.mark, ("decline", "yes"))
-    description = _who(group, seat, address)
-    if together > 1:
-        description = join_lines(description, Text("{n} people asked from one connection today.", n=together))
+    claim_button = Button(Text("Give this seat"), "member confirm", (*member.button_payload, ("seat", "yes")))
+    decline = (*member.button_payload, ("decline", "yes"))
+    description = _describe_newcomer(group_name, member, address)
+    if related_count > 1:
+        description = join_lines(
+            description, Text("{n} people asked from one connection today.", n=related_count)
+        )
     decline_button, page = (
         Button(Text("Do not let in"), "member confirm", decline),
-        buttons.make_members_button(seat.group_id),
+        buttons.make_members_button(member.group_id),
     )
     if listed is None:
         return InboxItem(
-            description, (Button(Text("Let in"), "member confirm", seat.mark), decline_button), page=page
+            description,
+            (Button(Text("Let in"), "member confirm", member.button_payload), decline_button),
+            page=page,
         )
-    text = join_lines(description, _on_list(listed, elsewhere=bool(address and listed.invitation)))
-    if not seat.pending:
+    text = join_lines(
+        description, _describe_listed(listed, has_other_address=bool(address and listed.invitation))
+    )
+    if not member.pending:
         return InboxItem(
             text, (claim_button, Button(Text("Somebody else"), "member confirm", decline)), page=page
         )
-    approve_button = Button(Text("Let in as member"), "member confirm", seat.mark)
+    approve_button = Button(Text("Let in as member"), "member confirm", member.button_payload)
     return InboxItem(text, (approve_button, claim_button, decline_button), page=page)
 
 
-def _who(group: str, seat: Member, address: str) -> LazyText:
+def _describe_newcomer(group_name: str, member: Member, address: str) -> LazyText:
     headline = (
-        Text("{who} wants to join.", who=seat.name) if seat.pending else Text("{who} joined.", who=seat.name)
+        Text("{who} wants to join.", who=member.name)
+        if member.pending
+        else Text("{who} joined.", who=member.name)
     )
     text: LazyText = Text("{did}", did=Bold(headline))
-    if seat.stakeholder:
+    if member.stakeholder:
         text = Text(
-            "{did} {stakeholder}.", did=text, stakeholder=StakeholderName(capitalize_first(seat.stakeholder))
+            "{did} {stakeholder}.",
+            did=text,
+            stakeholder=StakeholderName(capitalize_first(member.stakeholder)),
         )
     if address:
         text = Text("{did} E-mail: {address}.", did=text, address=address)
-    return with_group_name(group, text)
+    return with_group_name(group_name, text)
 
 
-def _on_list(seat: Member, *, elsewhere: bool) -> LazyText:
+def _describe_listed(member: Member, *, has_other_address: bool) -> LazyText:
     """Describe a listed membership, with a privileged role in bold."""
-    role = format_role(seat.role) if seat.role.rank <= Role.MEMBER.rank else Bold(format_role(seat.role))
-    if seat.stakeholder and elsewhere:
+    role = (
+        format_role(member.role) if member.role.rank <= Role.MEMBER.rank else Bold(format_role(member.role))
+    )
+    if member.stakeholder and has_other_address:
         return Text(
             "On your list: {who}, {role}, {stakeholder}, with another address.",
-            who=seat.name,
+            who=member.name,
             role=role,
-            stakeholder=StakeholderName(seat.stakeholder),
+            stakeholder=StakeholderName(member.stakeholder),
         )
-    if elsewhere:
-        return Text("On your list: {who}, {role}, with another address.", who=seat.name, role=role)
-    if seat.stakeholder:
+    if has_other_address:
+        return Text("On your list: {who}, {role}, with another address.", who=member.name, role=role)
+    if member.stakeholder:
         return Text(
             "On your list: {who}, {role}, {stakeholder}.",
-            who=seat.name,
+            who=member.name,
             role=role,
-            stakeholder=StakeholderName(seat.stakeholder),
+            stakeholder=StakeholderName(member.stakeholder),
         )
-    return Text("On your list: {who}, {role}.", who=seat.name, role=role)
+    return Text("On your list: {who}, {role}.", who=member.name, role=role)
 
 
-def crowd(mine: JoinedGroup, joined: int) -> InboxItem:
+def render_join_surge(group: JoinedGroup, joined_count: int) -> InboxItem:
     """Render the inbox item that says that the daily limit for joining without approval was reached."""
     label = Bold(
         Plural(
-            "{n} person joined {group} today.", "{n} people joined {group} today.", n=joined, group=mine.name
+            "{n} person joined {group} today.",
+            "{n} people joined {group} today.",
+            n=joined_count,
+            group=group.name,
         )
     )
-    review_button = make_button(Text("See them"), "member confirm", mine.id)
-    approve_all_button = make_button(Text("Let everybody in"), "member admit", mine.id)
+    review_button = make_button(Text("See them"), "member confirm", group.id)
+    approve_all_button = make_button(Text("Let everybody in"), "member admit", group.id)
     return InboxItem(
         Text("{joined} Who comes now waits for you.", joined=label),
         (review_button, approve_all_button),
-        page=buttons.make_members_button(mine.id),
+        page=buttons.make_members_button(group.id),
     )
 
 
-def many(mine: JoinedGroup, waiting: int) -> InboxItem:
+def render_request_count(group: JoinedGroup, count: int) -> InboxItem:
     """Render one inbox item that counts many requests to join."""
-    label = Bold(Plural("{n} person wants to join.", "{n} people want to join.", n=waiting))
-    review_button = make_button(Text("See them"), "member confirm", mine.id)
+    label = Bold(Plural("{n} person wants to join.", "{n} people want to join.", n=count))
+    review_button = make_button(Text("See them"), "member confirm", group.id)
     return InboxItem(
-        with_group_name(mine.name, Text("{who}", who=label)),
+        with_group_name(group.name, Text("{who}", who=label)),
         (review_button,),
-        page=buttons.make_members_button(mine.id),
+        page=buttons.make_members_button(group.id),
     )
 
 
-def listed(waiting: Sequence[InboxItem]) -> Reply:
+def render_request_list(items: Sequence[InboxItem]) -> Reply:
     """Render the first requests that await review, each with its buttons, and count the rest."""
-    blocks: list[Block] = [Heading(Plural("{n} person waits", "{n} people wait", n=len(waiting)))]
-    for item in waiting[:LISTED]:
+    blocks: list[Block] = [Heading(Plural("{n} person waits", "{n} people wait", n=len(items)))]
+    for item in items[:MAX_LISTED_REQUESTS]:
         blocks += (Paragraph(item.text), ButtonRow(item.buttons))
-    if more := len(waiting[LISTED:]):
-        blocks.append(Paragraph(and_more(more)))
+    if more := len(items[MAX_LISTED_REQUESTS:]):
+        blocks.append(Paragraph(format_overflow_count(more)))
     return Reply(tuple(blocks))
 
 
-def let_in(seat: Member) -> Reply:
+def render_approved(member: Member) -> Reply:
     """Render the reply that a member was approved."""
-    label, stakeholder = Bold(Text("Let in:", context="done")), seat.stakeholder
+    label, stakeholder = Bold(Text("Let in:", context="done")), member.stakeholder
     if not stakeholder:
-        return Reply.of(Text("{added} {name}", added=label, name=seat.name))
-    return Reply.of(
+        return Reply.from_text(Text("{added} {name}", added=label, name=member.name))
+    return Reply.from_text(
         Text(
             "{added} {name} ({stakeholder})",
             added=label,
-            name=seat.name,
+            name=member.name,
             stakeholder=StakeholderName(stakeholder),
         )
     )
 
 
-def admitted(names: Sequence[str], waiting: int) -> Reply:
+def render_all_approved(names: Sequence[str], remaining_count: int) -> Reply:
     """Render who was approved in bulk, and how many people still need individual review."""
     texts: list[LazyText] = [Text("Who comes to the channel until tomorrow is let in.")]
     if names:
         texts.insert(
-            0, Text("{added} {names}", added=Bold(Text("Let in:", context="done")), names=some(names))
+            0, Text("{added} {names}", added=Bold(Text("Let in:", context="done")), names=format_names(names))
         )
-    if waiting:
+    if remaining_count:
         texts.append(
             Plural(
                 "{n} person came by the web or was removed before. Please look at them.",
                 "{n} people came by the web or were removed before. Please look at each of them.",
-                n=waiting,
+                n=remaining_count,
             )
         )
     return Reply(tuple(map(Paragraph, texts)))
 
 
-def not_let_in(name: str) -> Reply:
+def render_declined(name: str) -> Reply:
     """Render the reply that a request to join was declined."""
-    return Reply.of(Text("{label} {name}", label=Bold(Text("Not let in:")), name=name))
+    return Reply.from_text(Text("{label} {name}", label=Bold(Text("Not let in:")), name=name))
 
 
-def somebody_else(name: str) -> Reply:
+def render_namesake_rejected(name: str) -> Reply:
     """Render the reply that a member is not the listed person with the same name."""
-    return Reply.of(Text("{name} stays a member. The seat on your list waits for somebody else.", name=name))
+    return Reply.from_text(
+        Text("{name} stays a member. The seat on your list waits for somebody else.", name=name)
+    )

@@ -6,65 +6,65 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.blocks import Block, Button, ButtonRow, ButtonStyle, Footnote, Heading, Paragraph, Table, make_button
-from bot.framework.buttons import EDIT, NO, VOTE, YES
+from bot.framework.buttons import CANCEL_PATH, CONTINUE_PATH, EDIT_PATH, VOTE_PATH
 from bot.frozen import frozen
-from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, verbatim
+from bot.i18n import Bold, LazyText, Plural, ShortDay, StakeholderName, Text, TextArg, verbatim_text
 from bot.models.interactions import Reply
 from bot.models.members import Group, InvitationStatus, Role
 from bot.parse.member_lists import ListedPerson
 from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.rendering.phrases import join_commas, join_lines, list_with_overflow
-from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, term_day
-from commands.general.members.models import MembershipRequest
-from commands.general.members.views.members import some
+from bot.rendering.role_labels import capitalize_first, format_role, format_stakeholder, format_term_end
+from commands.general.members.models import MembershipSpec
+from commands.general.members.views.members import format_names
 from storage.members.memberships import Member
 from storage.polls.polls import Poll
 
 PREVIEW_ROWS = 3
 MAX_UNUSED = 20
 MAX_HEADING_LENGTH = 40
-FAULTS = 5
+MAX_LISTED_ERRORS = 5
 """The number of invalid lines that are described. Any others are counted."""
 _WEB_ADDRESS = re.compile(r"://|\bwww\.|\w\w\.[^\W\d_]{2}")
 
 
-def has_web_address(name: str) -> bool:
+def contains_web_address(name: str) -> bool:
     """Return whether a name contains text that email clients would turn into a link."""
     return _WEB_ADDRESS.search(name) is not None
 
 
 @frozen
-class Invited:
+class PreviewRow:
     """A person in the import preview. The address is empty if they are not invited by email."""
 
     name: str
     address: str
-    wish: MembershipRequest
+    spec: MembershipSpec
 
 
 # For the coordinator
 
 
 @frozen
-class TableReading:
+class TableLeftovers:
     """What a pasted table contains besides the people who are imported."""
 
-    unused: tuple[str, ...]
+    unused_columns: tuple[str, ...]
     """The headings of ignored columns."""
     left_out: tuple[ListedPerson, ...]
 
 
-def preview(
+def render_import_preview(
     group: Group,
-    invited: Sequence[Invited],
-    changed: Sequence[Invited],
-    known: Sequence[str],
-    faults: Sequence[LazyText],
+    invited: Sequence[PreviewRow],
+    changed: Sequence[PreviewRow],
+    unchanged: Sequence[str],
+    errors: Sequence[LazyText],
     draft: str,
-    table: TableReading | None,
+    table: TableLeftovers | None,
     *,
     as_table: bool,
-    forming: bool,
+    is_forming: bool,
 ) -> Reply:
     """Render what an import would do, with buttons to confirm or edit it.
 
@@ -84,81 +84,86 @@ def preview(
     )
     has_addresses = any(row.address for row in invited)
     blocks: list[Block] = [Heading(title if has_addresses else Text("Save this list?"))]
-    error_lines = [*faults[:FAULTS]]
-    if more := len(faults) - len(error_lines):
+    error_lines = [*errors[:MAX_LISTED_ERRORS]]
+    if more := len(errors) - len(error_lines):
         error_lines.append(Plural("{n} more line does not fit.", "{n} more lines do not fit.", n=more))
     if as_table:  # Errors come first.
-        blocks += [*map(Paragraph, error_lines), *((_table(invited),) if invited else ())]
+        blocks += [*map(Paragraph, error_lines), *((_render_table(invited),) if invited else ())]
     elif invited or error_lines:
-        blocks.append(Paragraph(join_lines(*_by_stakeholder(invited), *error_lines)))
+        blocks.append(Paragraph(join_lines(*_group_by_stakeholder(invited), *error_lines)))
     if table and invited and not as_table:
-        blocks += Paragraph(Text("The first rows, as I read them:")), _table(invited[:PREVIEW_ROWS])
+        blocks += Paragraph(Text("The first rows, as I read them:")), _render_table(invited[:PREVIEW_ROWS])
     if notes := [*_describe_table(table)] if table else []:
         blocks.append(Paragraph(join_lines(*notes)))
     if changed:
-        names = some([_described(row) for row in changed])
+        names = format_names([_describe_row(row) for row in changed])
         blocks.append(Paragraph(Text("{label} {names}", label=Bold(Text("These change:")), names=names)))
-    if known:
-        blocks.append(Paragraph(Text("{label} {names}", label=Text("Already members:"), names=some(known))))
+    if unchanged:
+        blocks.append(
+            Paragraph(Text("{label} {names}", label=Text("Already members:"), names=format_names(unchanged)))
+        )
     send = Button(
         Text("Send invitations") if has_addresses else Text("Save"),
-        YES,
+        CONTINUE_PATH,
         (("draft", draft), ("send", "yes")),
         ButtonStyle.PRIMARY,
     )
-    blocks.append(ButtonRow((send, Button(Text("Change list"), EDIT, (("draft", draft),)))))
+    blocks.append(ButtonRow((send, Button(Text("Change list"), EDIT_PATH, (("draft", draft),)))))
     voting_note = (
         Text("They can vote on the first question at once.")
-        if forming
+        if is_forming
         else Text("They can vote from the next question on.")
     )
     return Reply((*blocks, Footnote(voting_note)) if invited else tuple(blocks))
 
 
-def _describe_table(table: TableReading) -> Iterator[LazyText]:
-    if table.unused:
-        headings = [heading[:MAX_HEADING_LENGTH] for heading in table.unused]
+def _describe_table(table: TableLeftovers) -> Iterator[LazyText]:
+    if table.unused_columns:
+        headings = [heading[:MAX_HEADING_LENGTH] for heading in table.unused_columns]
         yield Text("Not used: {columns}", columns=list_with_overflow(headings, MAX_UNUSED))
     if table.left_out:
-        people = [Text("{name} ({note})", name=person.who, note=person.inactive) for person in table.left_out]
-        yield Text("Left out: {names}", names=some(people))
+        people = [
+            Text("{name} ({note})", name=person.name, note=person.exclusion_reason)
+            for person in table.left_out
+        ]
+        yield Text("Left out: {names}", names=format_names(people))
 
 
-def _by_stakeholder(invited: Sequence[Invited]) -> list[LazyText]:
+def _group_by_stakeholder(invited: Sequence[PreviewRow]) -> list[LazyText]:
     names_by_label: dict[LazyText, list[LazyText]] = {}
     for row in invited:
-        stakeholder = row.wish.stakeholder
+        stakeholder = row.spec.stakeholder
         label = (
             format_stakeholder(capitalize_first(stakeholder.name))
             if stakeholder
             else Text("No stakeholder group")
         )
-        names_by_label.setdefault(label, []).append(_described(row))
+        names_by_label.setdefault(label, []).append(_describe_row(row))
     return [
-        Text("{label} {names}", label=Bold(Text("{label}:", label=label)), names=some(names))
+        Text("{label} {names}", label=Bold(Text("{label}:", label=label)), names=format_names(names))
         for label, names in names_by_label.items()
     ]
 
 
-def _described(each: Invited) -> LazyText:
+def _describe_row(row: PreviewRow) -> LazyText:
     """Describe a person in the preview, with any role other than member in bold."""
-    spec, notes = each.wish, list[TextArg]()
+    spec, notes = row.spec, list[TextArg]()
     if spec.role is not Role.MEMBER:
         notes.append(Bold(format_role(spec.role)))
     notes += filter(None, (spec.affiliation, spec.region))
-    if spec.until is not None:
-        notes.append(Text("until {day}", day=term_day(spec.until)))
+    if spec.term_ends_at is not None:
+        notes.append(Text("until {day}", day=format_term_end(spec.term_ends_at)))
     if not notes:
-        return verbatim(each.name)
-    return Text("{name} ({note})", name=each.name, note=join_commas(notes))
+        return verbatim_text(row.name)
+    return Text("{name} ({note})", name=row.name, note=join_commas(notes))
 
 
-def _table(invited: Sequence[Invited]) -> Table:
+def _render_table(invited: Sequence[PreviewRow]) -> Table:
     """Render the preview as a table. Optional columns appear only if some row has a value."""
-    specs = [row.wish for row in invited]
+    specs = [row.spec for row in invited]
     columns: dict[LazyText, list[LazyText]] = {
-        Text("Name"): [verbatim(row.name) for row in invited],
-        Text("E-mail address"): [verbatim(row.address) for row in invited],
+        Text("Name"): [verbatim_text(row.name) for row in invited],
+        Text("E-mail address"): [verbatim_text(row.address) for row in invited],
         Text("Stakeholder group"): [
             format_stakeholder(spec.stakeholder.name if spec.stakeholder else "") for spec in specs
         ],
@@ -171,50 +176,51 @@ def _table(invited: Sequence[Invited]) -> Table:
             for spec in specs
         ]
     if any(spec.affiliation for spec in specs):
-        columns[Text("Organisation")] = [verbatim(spec.affiliation) for spec in specs]
+        columns[Text("Organisation")] = [verbatim_text(spec.affiliation) for spec in specs]
     if any(spec.region for spec in specs):
-        columns[Text("Region")] = [verbatim(spec.region) for spec in specs]
-    if any(spec.until for spec in specs):
+        columns[Text("Region")] = [verbatim_text(spec.region) for spec in specs]
+    if any(spec.term_ends_at for spec in specs):
         columns[Text("Until")] = [
-            Text("{day}", day=term_day(spec.until) if spec.until else "") for spec in specs
+            Text("{day}", day=format_term_end(spec.term_ends_at) if spec.term_ends_at else "")
+            for spec in specs
         ]
-    return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)), folds=True)
+    return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)), is_stackable=True)
 
 
-def sent(
+def render_invitations_sent(
     invited: Sequence[str],
     added: Sequence[str],
-    known: Sequence[str],
-    waiting: int,
-    enough: int,
+    unchanged: Sequence[str],
+    unsent_count: int,
+    acceptances_needed: int,
     *,
-    is_spent: bool,
+    is_quota_spent: bool,
 ) -> Reply:
     """Render who was invited, added or already a member, and when the unsent invitations will follow.
 
     They follow once `acceptances_needed` people have accepted, or later if the server's daily quota is spent.
     """
-    texts = [Text("{label} {names}", label=Bold(Text("Invited:")), names=some(invited))]
+    texts = [Text("{label} {names}", label=Bold(Text("Invited:")), names=format_names(invited))]
     if added:
-        texts.append(Text("{added} {names}", added=Bold(Text("Added:")), names=some(added)))
-    if known:
-        texts.append(Text("{label} {names}", label=Text("Already members:"), names=some(known)))
+        texts.append(Text("{added} {names}", added=Bold(Text("Added:")), names=format_names(added)))
+    if unchanged:
+        texts.append(Text("{label} {names}", label=Text("Already members:"), names=format_names(unchanged)))
     paragraphs: list[Block] = [*map(Paragraph, texts)]
-    if waiting:
+    if unsent_count:
         later = Plural(
             "{n} more invitation follows by itself, once {some} people have answered theirs.",
             "{n} more invitations follow by themselves, once {some} people have answered theirs.",
-            some=enough,
-            n=waiting,
+            some=acceptances_needed,
+            n=unsent_count,
         )
-        if is_spent:
+        if is_quota_spent:
             later = Plural(
                 "This server sends no more invitations today. {n} waits, and goes by itself later.",
                 "This server sends no more invitations today. {n} wait, and go by themselves later.",
-                n=waiting,
+                n=unsent_count,
             )
         paragraphs.append(Paragraph(later))
-        if is_spent:
+        if is_quota_spent:
             limit = Text(
                 "On this server, each person can invite up to {n} people a day.", n=MAX_INVITATIONS_PER_DAY
             )
@@ -225,8 +231,8 @@ def sent(
 # For the invited person
 
 
-def letter(
-    group: Group, seat: Member, by: str, address: str, poll: Poll | None, *, is_known: bool
+def render_invitation_email(
+    group: Group, member: Member, inviter_name: str, address: str, poll: Poll | None, *, is_trusted: bool
 ) -> tuple[tuple[Block, ...], LazyText]:
     """Return the blocks and the subject line of an invitation email.
 
@@ -234,26 +240,32 @@ def letter(
     somebody has accepted an invitation (`is_trusted`), the group may be spam. Its founder's text is then
     quoted and kept out of the subject line.
     """
-    inviter: LazyText = Text("{who} ({address})", who=by, address=address) if address else verbatim(by)
+    inviter: LazyText = (
+        Text("{who} ({address})", who=inviter_name, address=address)
+        if address
+        else verbatim_text(inviter_name)
+    )
     invitation = Text("{who} invites you to the group “{group}”.", who=inviter, group=group.name)
-    explanation = Text("The group decides by e-mail. {seat}", seat=_speaks(seat))
+    explanation = Text("The group decides by e-mail. {seat}", seat=_describe_membership(member))
     decline = make_button(Text("I do not want to join"), "member decline", group.id)
-    subject = Text("{who} invites you to {group}", who=by, group=group.name)
-    if not is_known:
+    subject = Text("{who} invites you to {group}", who=inviter_name, group=group.name)
+    if not is_trusted:
         subject = Text("You are invited to a group")
     if poll is None:
         open_button = make_button(Text("Open the group"), "group show", group.id)
         return (Paragraph(join_lines(invitation, explanation)), ButtonRow((open_button, decline))), subject
-    if seat.invitation != InvitationStatus.REMINDED:
+    if member.invitation != InvitationStatus.REMINDED:
         subject = Text("{invites}: please vote by {day}", invites=subject, day=ShortDay(poll.closes_at))
     else:
-        topic = verbatim(poll.question) if is_known else Text("a vote to which you are invited")
+        topic = verbatim_text(poll.question) if is_trusted else Text("a vote to which you are invited")
         subject = Text("Closes {closes}: {question}", closes=ShortDay(poll.closes_at), question=topic)
-    question = Heading(verbatim(poll.question) if is_known else Text("“{question}”", question=poll.question))
+    question = Heading(
+        verbatim_text(poll.question) if is_trusted else Text("“{question}”", question=poll.question)
+    )
     closes = Paragraph(Text("Closes {closes}.", closes=poll.closes_at))
     open_button = make_button(Text("Read and vote"), "poll show", group.id, poll=poll.key)
     # Replying to the email invokes this button.
-    vote = make_button(Text("Vote"), VOTE, group.id, poll=poll.key, read=poll.digest)
+    vote = make_button(Text("Vote"), VOTE_PATH, group.id, poll=poll.key, read=poll.digest)
     return (
         Paragraph(join_lines(invitation, explanation)),
         question,
@@ -262,26 +274,26 @@ def letter(
     ), subject
 
 
-def _speaks(seat: Member) -> LazyText:
+def _describe_membership(member: Member) -> LazyText:
     represents = (
-        Text("You represent: {stakeholder}.", stakeholder=StakeholderName(seat.stakeholder))
-        if seat.stakeholder
+        Text("You represent: {stakeholder}.", stakeholder=StakeholderName(member.stakeholder))
+        if member.stakeholder
         else None
     )
-    if seat.role is Role.MEMBER:
+    if member.role is Role.MEMBER:
         return represents or Text("You can vote.")
-    role = Text("Your role: {role}.", role=format_role(seat.role))
+    role = Text("Your role: {role}.", role=format_role(member.role))
     return Text("{role} {speaks}", role=role, speaks=represents) if represents else role
 
 
-def is_that_you(group: Group, name: str) -> tuple[Block, ...]:
+def render_namesake_prompt(group: Group, name: str) -> tuple[Block, ...]:
     """Render the question whether a person who just joined in a chat is the one who was invited by email."""
     question = Text("{who} Is that you?", who=Bold(Text("{name} is invited by e-mail.", name=name)))
     yes = make_button(Text("Yes, link them"), "member same", group.id)
-    return Paragraph(question), ButtonRow((yes, Button(Text("No"), NO)))
+    return Paragraph(question), ButtonRow((yes, Button(Text("No"), CANCEL_PATH)))
 
 
-def confirm_chat(group: Group, name: str, platform: str, number: int) -> tuple[Block, ...]:
+def render_claim_confirmation(group: Group, name: str, platform: str, participant: int) -> tuple[Block, ...]:
     """Render the email body that asks the invited person to confirm that a chat account is theirs."""
     title = Text("Are you {name} on {platform}?", name=name, platform=platform)
     explanation = Text(
@@ -289,7 +301,7 @@ def confirm_chat(group: Group, name: str, platform: str, number: int) -> tuple[B
         name=name,
         group=group.name,
     )
-    values = (*group.mark, ("was", str(number)))
+    values = (*group.button_payload, ("was", str(participant)))
     yes = Button(Text("Yes, that is me"), "member same", values, ButtonStyle.PRIMARY)
     return (
         Heading(title),
@@ -299,16 +311,16 @@ def confirm_chat(group: Group, name: str, platform: str, number: int) -> tuple[B
     )
 
 
-def invited_by(group: Group, seat: Member, by: str) -> tuple[Block, ...]:
+def render_invitation_banner(group: Group, member: Member, inviter_name: str) -> tuple[Block, ...]:
     """Render who invited a member and as whom, with buttons to correct that or decline."""
-    identity: LazyText = Text("You are {who}.", who=Bold(seat.name))
-    if seat.stakeholder:
+    identity: LazyText = Text("You are {who}.", who=Bold(member.name))
+    if member.stakeholder:
         identity = Text(
             "You are {who}. You represent: {stakeholder}.",
-            who=Bold(seat.name),
-            stakeholder=StakeholderName(seat.stakeholder),
+            who=Bold(member.name),
+            stakeholder=StakeholderName(member.stakeholder),
         )
-    invitation = Text("{who} invites you to {group}.", who=by, group=group.name)
+    invitation = Text("{who} invites you to {group}.", who=inviter_name, group=group.name)
     correct_button = make_button(Text("That is wrong"), "member join", group.id, window="yes")
     decline = make_button(Text("I do not want to join"), "member decline", group.id)
     return Paragraph(Text("{invites} {who}", invites=invitation, who=identity)), ButtonRow(

@@ -19,7 +19,7 @@ from bot.blocks import (
     make_select,
 )
 from bot.framework import buttons
-from bot.framework.buttons import NO, YES
+from bot.framework.buttons import CANCEL_PATH, CONTINUE_PATH
 from bot.framework.inbox import InboxItem
 from bot.i18n import (
     Bold,
@@ -31,32 +31,32 @@ from bot.i18n import (
     Text,
     TextArg,
     join_and,
-    verbatim,
+    verbatim_text,
 )
-from bot.models.interactions import MOST_IN_USER_GROUP, Reply, UserGroupFailure
+from bot.models.interactions import MAX_USER_GROUP_SIZE, Reply, UserGroupFailure
 from bot.models.members import Group, Role
 from bot.rendering.phrases import join_lines, list_with_overflow, with_group_name
 from bot.rendering.role_labels import (
     capitalize_first,
     format_role,
     format_stakeholder,
-    in_a_row,
-    term_day,
+    format_term_end,
+    format_term_number,
     with_term,
 )
 from storage.groups.groups import StakeholderGroup
 from storage.members.memberships import Member
 from storage.members.terms_of_office import Office
 
-NONE = Text("none", context="member")
-NAMED = 20
+NONE_LABEL = Text("none", context="member")
+MAX_NAMES = 20
 """The number of names in one sentence. Any others are counted."""
 
 
 # Joining
 
 
-def welcome(group: Group, stakeholder: str, role: Role, *, mailed: bool) -> Reply:
+def render_welcome(group: Group, stakeholder: str, role: Role, *, uses_email: bool) -> Reply:
     """Render the welcome for a new member, which says how they take part. Email users have no channel."""
     greeting = Text("{welcome}", welcome=Bold(Text("Welcome to {group}.", group=group.name)))
     if stakeholder:
@@ -67,22 +67,22 @@ def welcome(group: Group, stakeholder: str, role: Role, *, mailed: bool) -> Repl
         )
     if role is Role.OBSERVER:
         description = Text("You can read, and add comments.")
-    elif mailed:
+    elif uses_email:
         description = Text("Polls come to you by e-mail. You vote in your browser.")
     else:
         description = Text("Polls come up in this channel. Vote with one tap.")
     buttons = (
         make_button(Text("How we decide"), "group charter", group.id),
-        *_change(group, speaks=bool(stakeholder)),
+        *_make_stakeholder_buttons(group, can_change_stakeholder=bool(stakeholder)),
     )
     return Reply((Paragraph(greeting), Paragraph(description), ButtonRow(buttons)))
 
 
-def welcome_after(group: Group, done: Reply) -> Reply:
+def prepend_welcome(group: Group, reply: Reply) -> Reply:
     """Add a welcome to the reply of the command that led somebody to join."""
     greeting = Text("Welcome to {group}.", group=group.name)
     leave = ButtonRow((make_button(Text("Leave group"), "member leave", group.id),))
-    match done.blocks:
+    match reply.blocks:
         case (Paragraph(text) | StatusLine(line=text), *others):
             combined = Text("{welcome} {done}", welcome=greeting, done=text)
             index = next(
@@ -90,34 +90,37 @@ def welcome_after(group: Group, done: Reply) -> Reply:
                 len(others),
             )
             blocks = (Paragraph(combined), *others[:index], leave, *others[index + 1 :])
-            return replace(done, blocks=blocks, why=None, faults=())
+            return replace(reply, blocks=blocks, error_code=None, field_errors=())
         case others:
-            return replace(done, blocks=(Paragraph(greeting), *others))
+            return replace(reply, blocks=(Paragraph(greeting), *others))
 
 
-def _change(group: Group, *, speaks: bool) -> tuple[Button, ...]:
+def _make_stakeholder_buttons(group: Group, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
     change = make_button(Text("Change stakeholder"), "member join", group.id, window="yes")
-    return (change,) if speaks else ()
+    return (change,) if can_change_stakeholder else ()
 
 
-def own_buttons(group: Group, *, speaks: bool) -> tuple[Button, ...]:
+def make_membership_buttons(group: Group, *, can_change_stakeholder: bool) -> tuple[Button, ...]:
     """Make the buttons with which members change their stakeholder group or leave."""
-    return (*_change(group, speaks=speaks), make_button(Text("Leave group"), "member leave", group.id))
+    return (
+        *_make_stakeholder_buttons(group, can_change_stakeholder=can_change_stakeholder),
+        make_button(Text("Leave group"), "member leave", group.id),
+    )
 
 
-def speaks(stakeholder: str, role: Role) -> Reply:
+def render_membership_changed(stakeholder: str, role: Role) -> Reply:
     """Render the reply to a member who changed their own stakeholder group or role."""
     description = Text("Your role: {role}.", role=format_role(role))
     if stakeholder:
         description = Text("You represent: {stakeholder}.", stakeholder=StakeholderName(stakeholder))
-    return Reply.of(Text("{changed} {how}", changed=Bold(Text("Changed:")), how=description))
+    return Reply.from_text(Text("{changed} {how}", changed=Bold(Text("Changed:")), how=description))
 
 
-def is_called(name: str, stakeholder: str) -> Reply:
+def render_name_changed(name: str, stakeholder: str) -> Reply:
     """Render the reply to a member who changed their own name."""
     changed, bold_name = Bold(Text("Changed:")), Bold(name)
     if stakeholder:
-        return Reply.of(
+        return Reply.from_text(
             Text(
                 "{changed} you are {who}. You represent: {stakeholder}.",
                 changed=changed,
@@ -125,72 +128,72 @@ def is_called(name: str, stakeholder: str) -> Reply:
                 stakeholder=StakeholderName(stakeholder),
             )
         )
-    return Reply.of(Text("{changed} you are {who}.", changed=changed, who=bold_name))
+    return Reply.from_text(Text("{changed} you are {who}.", changed=changed, who=bold_name))
 
 
-def is_mine(group: Group, seat: Member) -> LazyText:
+def format_own_status(group: Group, member: Member) -> LazyText:
     """Return the sentence that tells the caller that they are already a member, or await approval."""
-    if seat.pending:
+    if member.pending:
         return Text("You wait to be let in to {group}.", group=group.name)
-    if not seat.stakeholder:
+    if not member.stakeholder:
         return Text("You are already a member.")
     return Text(
         "You are already a member. You represent: {stakeholder}.",
-        stakeholder=StakeholderName(seat.stakeholder),
+        stakeholder=StakeholderName(member.stakeholder),
     )
 
 
-def is_member(seat: Member) -> LazyText:
+def format_member_status(member: Member) -> LazyText:
     """Return the sentence that says that somebody is already a member, awaits approval or is deactivated."""
-    if seat.lost_role:
-        return Text("{name} lost their role, and is a member again once they have it back.", name=seat.name)
-    if seat.gone_at is not None:
-        return Text("{name} left the channel, and is a member again once back there.", name=seat.name)
-    if seat.pending:
-        return Text("{name} waits to be let in.", name=seat.name)
-    return Text("{name} is a member already.", name=seat.name)
+    if member.lost_role:
+        return Text("{name} lost their role, and is a member again once they have it back.", name=member.name)
+    if member.deactivated_at is not None:
+        return Text("{name} left the channel, and is a member again once back there.", name=member.name)
+    if member.pending:
+        return Text("{name} waits to be let in.", name=member.name)
+    return Text("{name} is a member already.", name=member.name)
 
 
-def asked(coordinators: Sequence[str]) -> Reply:
+def render_change_requested(coordinators: Sequence[str]) -> Reply:
     """Render the reply that the coordinators were asked to approve another stakeholder group or role."""
-    return Reply.of(
+    return Reply.from_text(
         Plural(
             "{names} is asked. Nothing changes until then.",
             "{names} are asked. Nothing changes until then.",
             n=max(len(coordinators), 1),
-            names=coordinator_names(coordinators),
+            names=format_coordinator_names(coordinators),
         )
     )
 
 
-def coordinator_names(names: Sequence[str]) -> TextArg:
+def format_coordinator_names(names: Sequence[str]) -> TextArg:
     """Return the names as a list in a sentence, or "A coordinator" if there are none."""
     return join_and(*names) if names else Text("A coordinator")
 
 
-def asks(group: str, seat: Member) -> InboxItem:
+def render_change_request(group_name: str, member: Member) -> InboxItem:
     """Render the coordinators' inbox item for a member's request to vote or to change stakeholder group."""
-    request = Text("{who} wants to vote.", who=seat.name)
-    if seat.asked_stakeholder != seat.stakeholder:
+    request = Text("{who} wants to vote.", who=member.name)
+    if member.requested_stakeholder != member.stakeholder:
         request = Text(
             "{who} wants to represent: {stakeholder}.",
-            who=seat.name,
-            stakeholder=StakeholderName(seat.asked_stakeholder),
+            who=member.name,
+            stakeholder=StakeholderName(member.requested_stakeholder),
         )
-    agree = Button(Text("Accept"), "member confirm", seat.mark)
-    decline = Button(Text("Decline"), "member confirm", (*seat.mark, ("decline", "yes")))
+    agree = Button(Text("Accept"), "member confirm", member.button_payload)
+    decline = Button(Text("Decline"), "member confirm", (*member.button_payload, ("decline", "yes")))
     return InboxItem(
-        with_group_name(group, Text("{wants}", wants=Bold(request))),
+        with_group_name(group_name, Text("{wants}", wants=Bold(request))),
         (agree, decline),
-        page=buttons.make_members_button(seat.group_id),
+        page=buttons.make_members_button(member.group_id),
     )
 
 
-def was_added(group: Group, by: str) -> InboxItem:
+def render_added_item(group: Group, inviter_name: str) -> InboxItem:
     """Render the inbox item that tells a person that they were added to a group."""
     text = Text("You are a member of {group} now.", group=group.name)
-    if by:
-        text = Text("{who} added you to {group}.", who=Bold(by), group=group.name)
+    if inviter_name:
+        text = Text("{who} added you to {group}.", who=Bold(inviter_name), group=group.name)
     show = make_button(Text("Show group"), "group show", group.id)
     return InboxItem(text, (show,), page=show)
 
@@ -198,22 +201,22 @@ def was_added(group: Group, by: str) -> InboxItem:
 # Changes by coordinators
 
 
-def answered(seat: Member) -> Reply:
+def render_request_answered(member: Member) -> Reply:
     """Render a member's stakeholder group for the coordinator who answered their request."""
-    return Reply.of(_who(seat))
+    return Reply.from_text(_format_representation(member))
 
 
-def was_answered(group: Group, seat: Member) -> InboxItem:
+def render_reviewed_item(group: Group, member: Member) -> InboxItem:
     """Render the inbox item that tells a member their role or stakeholder group after a coordinator's decision."""
     description = Text("You can vote in {group}.", group=group.name)
-    if seat.role is not Role.MEMBER or seat.term_until:
-        role_label = with_term(format_role(seat.role), seat.term_until)
+    if member.role is not Role.MEMBER or member.term_ends_at:
+        role_label = with_term(format_role(member.role), member.term_ends_at)
         description = Text("Your role in {group}: {role}.", group=group.name, role=role_label)
-    elif seat.stakeholder:
+    elif member.stakeholder:
         description = Text(
             "In {group} you represent: {stakeholder}.",
             group=group.name,
-            stakeholder=StakeholderName(seat.stakeholder),
+            stakeholder=StakeholderName(member.stakeholder),
         )
     show = make_button(Text("Show group"), "group show", group.id)
     return InboxItem(
@@ -221,85 +224,89 @@ def was_answered(group: Group, seat: Member) -> InboxItem:
     )
 
 
-def role(seat: Member, new: Office, *, is_protected: bool) -> Reply:
+def render_role_changed(member: Member, office: Office, *, is_protected: bool) -> Reply:
     """Render the reply that a member's role has changed.
 
     Staff often facilitate without a vote, so a button offers that. `is_protected` means that only the
     members can take the role away again.
     """
-    label, name, description = Bold(Text("Changed:")), seat.name, with_term(format_role(new.role), new.until)
-    if not new.votes:
+    label, name, description = (
+        Bold(Text("Changed:")),
+        member.name,
+        with_term(format_role(office.role), office.ends_at),
+    )
+    if not office.can_vote:
         text = Text(
             "{changed} {name}, now {role}, without a vote.", changed=label, name=name, role=description
         )
-        return Reply.of(text)
+        return Reply.from_text(text)
     text = Text("{changed} {name}, now {role}.", changed=label, name=name, role=description)
     if is_protected:
-        return Reply.of(join_lines(text, Text("Only the members can take this role away.")))
-    if new.role.rank < Role.FACILITATOR.rank:
-        return Reply.of(text)
-    payload = (*seat.mark, ("role", new.role.value), ("vote", "no"))
-    return Reply.of(text, Button(Text("Without a vote"), "member role", payload))
+        return Reply.from_text(join_lines(text, Text("Only the members can take this role away.")))
+    if office.role.rank < Role.FACILITATOR.rank:
+        return Reply.from_text(text)
+    payload = (*member.button_payload, ("role", office.role.value), ("vote", "no"))
+    return Reply.from_text(text, Button(Text("Without a vote"), "member role", payload))
 
 
-def own_role(new_role: Role) -> Reply:
+def render_own_role_changed(new_role: Role) -> Reply:
     """Render the reply to a member who changed their own role."""
-    return Reply.of(
+    return Reply.from_text(
         Text("{changed} your role is now {role}.", changed=Bold(Text("Changed:")), role=format_role(new_role))
     )
 
 
-def in_words(role: Role, *, votes: bool) -> Text:
+def format_role_and_vote(role: Role, *, can_vote: bool) -> Text:
     """Return a role's label, with a note if its holder has no vote."""
-    return format_role(role) if votes else Text("{role}, without a vote", role=format_role(role))
+    return format_role(role) if can_vote else Text("{role}, without a vote", role=format_role(role))
 
 
-def removed(leaving: Sequence[Member], reason: str, back: Sequence[Button]) -> Reply:
+def render_removed(members: Sequence[Member], reason: str, undo_buttons: Sequence[Button]) -> Reply:
     """Render who was removed and why. `undo_buttons` is empty if the removal is final."""
-    label, names = Bold(Text("Removed:")), [member.name for member in leaving]
-    text = Text("{removed} {name}. “{reason}”", removed=label, name=some(names), reason=reason)
-    return Reply.of(text, *back)
+    label, names = Bold(Text("Removed:")), [member.name for member in members]
+    text = Text("{removed} {name}. “{reason}”", removed=label, name=format_names(names), reason=reason)
+    return Reply.from_text(text, *undo_buttons)
 
 
-def confirm_removal(group: Group, leaving: Sequence[Member], reason: str, draft: str) -> Reply:
+def render_removal_confirmation(group: Group, members: Sequence[Member], reason: str, draft: str) -> Reply:
     """Render the question whether several members should be removed. `draft` is the key of the saved command."""
     text = Text(
         "Remove {name} from {group}? Reason: “{reason}”",
-        name=some([member.name for member in leaving]),
+        name=format_names([member.name for member in members]),
         group=group.name,
         reason=reason,
     )
-    label = Plural("Remove {n} person", "Remove {n} people", n=len(leaving))
-    remove = Button(label, YES, (("draft", draft), ("sure", "yes")), ButtonStyle.DANGER)
-    return Reply.of(text, remove, Button(Text("Cancel"), NO))
+    label = Plural("Remove {n} person", "Remove {n} people", n=len(members))
+    remove = Button(label, CONTINUE_PATH, (("draft", draft), ("sure", "yes")), ButtonStyle.DANGER)
+    return Reply.from_text(text, remove, Button(Text("Cancel"), CANCEL_PATH))
 
 
-def restored(names: Sequence[str]) -> Reply:
+def render_reinstated(names: Sequence[str]) -> Reply:
     """Render the reply that people are members again."""
-    return Reply.of(Text("{name}: a member again.", name=some(names)))
+    return Reply.from_text(Text("{name}: a member again.", name=format_names(names)))
 
 
-def left(group: Group, back: Sequence[Button]) -> Reply:
+def render_left_group(group: Group, undo_buttons: Sequence[Button]) -> Reply:
     """Render the reply to a member who left, with buttons to undo that or to join again."""
-    return Reply.of(
+    return Reply.from_text(
         Text("You have left {group}.", group=group.name),
-        *back,
+        *undo_buttons,
         make_button(Text("Join"), "member join", group.id),
     )
 
 
-def added(
+def render_added(
     names: Sequence[str],
-    known: Sequence[str],
+    existing: Sequence[str],
     *,
     stakeholder: StakeholderGroup | None = None,
     left_out: Sequence[str] = (),
-    unsure: int = 0,
-    role: LazyText | None = None,
-    expected: int = 0,
-    skipped: int = 0,
+    unread_count: int = 0,
+    role_label: LazyText | None = None,
+    name_only_count: int = 0,
+    skipped_count: int = 0,
     changed: Sequence[str] = (),
-    release: tuple[Block, ...] = (),
+    expiry_offer: tuple[Block, ...] = (),
 ) -> Reply:
     """Render who was added, and who was not.
 
@@ -323,64 +330,66 @@ def added(
             Text(
                 "{added} {names} ({stakeholder})",
                 added=label,
-                names=some(names),
+                names=format_names(names),
                 stakeholder=StakeholderName(stakeholder.name),
             )
         )
     elif names:
-        texts.append(Text("{added} {names}", added=label, names=some(names)))
+        texts.append(Text("{added} {names}", added=label, names=format_names(names)))
     if changed:
-        texts.append(Text("{label} {names}", label=Bold(Text("Changed:")), names=some(changed)))
-    if names and role:
-        texts.append(Text("{label} {role}", label=Text("Role:"), role=role))
-    if expected:
+        texts.append(Text("{label} {names}", label=Bold(Text("Changed:")), names=format_names(changed)))
+    if names and role_label:
+        texts.append(Text("{label} {role}", label=Text("Role:"), role=role_label))
+    if name_only_count:
         texts.append(
             Plural(
                 "{n} person is known by name only. When they join, you say if it is them.",
                 "{n} people are known by name only. When they join, you say if it is them.",
-                n=expected,
+                n=name_only_count,
             )
         )
-    if known:
-        texts.append(Text("{label} {names}", label=Text("Already members:"), names=some(known)))
+    if existing:
+        texts.append(Text("{label} {names}", label=Text("Already members:"), names=format_names(existing)))
     if left_out:
-        texts.append(Text("{label} {names}", label=Text("Left out:"), names=some(left_out)))
-    if skipped:
-        texts.append(Plural("{n} faulty line was left out.", "{n} faulty lines were left out.", n=skipped))
-    if unsure:
+        texts.append(Text("{label} {names}", label=Text("Left out:"), names=format_names(left_out)))
+    if skipped_count:
+        texts.append(
+            Plural("{n} faulty line was left out.", "{n} faulty lines were left out.", n=skipped_count)
+        )
+    if unread_count:
         texts.append(
             Plural(
                 "{n} person could not be read. Try again in a minute.",
                 "{n} people could not be read. Try again in a minute.",
-                n=unsure,
+                n=unread_count,
             )
         )
-    return Reply((*map(Paragraph, texts), *release))
+    return Reply((*map(Paragraph, texts), *expiry_offer))
 
 
-def some(names: Sequence[TextArg]) -> LazyText:
+def format_names(names: Sequence[TextArg]) -> LazyText:
     """Return the first `MAX_NAMES` names, followed by a count of the others."""
-    return Text("{names}", names=list_with_overflow(names, NAMED))
+    return Text("{names}", names=list_with_overflow(names, MAX_NAMES))
 
 
-def unread_words(unread: UserGroupFailure, name: str, lacks: str) -> LazyText:
+def explain_user_group_failure(failure: UserGroupFailure, name: str, missing_permission: str) -> LazyText:
     """Return why the people in a user group could not be read, and what to do about it."""
-    match unread:
-        case UserGroupFailure.NEVER:
+    match failure:
+        case UserGroupFailure.UNSUPPORTED:
             return Text("I cannot see who is in {user_group}. Name the people instead.", user_group=name)
         case UserGroupFailure.DENIED:
             return Text(
                 "I cannot see who is in {user_group}. Ask the people who run Convenor to add {permission}.",
                 user_group=name,
-                permission=Code(lacks),
+                permission=Code(missing_permission),
             )
-        case UserGroupFailure.GONE:
+        case UserGroupFailure.DELETED:
             return Text("There is no user group {user_group}.", user_group=name)
         case UserGroupFailure.DISABLED:
             return Text("The user group {user_group} is disabled.", user_group=name)
-        case UserGroupFailure.LARGE:
+        case UserGroupFailure.TOO_LARGE:
             return Text(
-                "More than {most} people are in {user_group}.", most=MOST_IN_USER_GROUP, user_group=name
+                "More than {most} people are in {user_group}.", most=MAX_USER_GROUP_SIZE, user_group=name
             )
         case UserGroupFailure.FAILED:
             return Text("I cannot see who is in {user_group} now. Try again in a minute.", user_group=name)
@@ -389,15 +398,15 @@ def unread_words(unread: UserGroupFailure, name: str, lacks: str) -> LazyText:
 # Lists and profiles
 
 
-def listed(
+def render_member_list(
     group: Group,
-    seats: Sequence[Member],
-    away: Mapping[int, datetime],
-    everybody: int,
-    turns: Sequence[Button],
+    members: Sequence[Member],
+    absences: Mapping[int, datetime],
+    member_count: int,
+    page_buttons: Sequence[Button],
     *,
-    voters: int,
-    coordinates: bool,
+    voter_count: int,
+    is_coordinator: bool,
     on_web: bool,
 ) -> Reply:
     """Render one page of members, by stakeholder group.
@@ -406,19 +415,22 @@ def listed(
     web each name is a link, whereas a chat gets a menu.
     """
     buttons_by_heading: dict[LazyText, list[Button]] = {}
-    for member in seats:
+    for member in members:
         show = make_button(
-            _named(member, away.get(member.id)), "member show", group.id, who=f"#{member.number}"
+            _format_listed_name(member, absences.get(member.id)),
+            "member show",
+            group.id,
+            who=f"#{member.number}",
         )
-        buttons_by_heading.setdefault(_heads(member), []).append(show)
-    blocks: list[Block] = [Heading(Plural("{n} member", "{n} members", n=everybody))]
-    if voters != everybody:
-        blocks.append(Paragraph(Plural("{n} person can vote.", "{n} people can vote.", n=voters)))
+        buttons_by_heading.setdefault(_get_heading(member), []).append(show)
+    blocks: list[Block] = [Heading(Plural("{n} member", "{n} members", n=member_count))]
+    if voter_count != member_count:
+        blocks.append(Paragraph(Plural("{n} person can vote.", "{n} people can vote.", n=voter_count)))
     invite = make_button(Text("Invite people"), "member import", group.id)
     if on_web:
         own_button = make_button(Text("My membership"), "member show", group.id)
-        blocks.append(ButtonRow((own_button, invite) if coordinates else (own_button,)))
-        has_stakeholders = any(member.stakeholder for member in seats)
+        blocks.append(ButtonRow((own_button, invite) if is_coordinator else (own_button,)))
+        has_stakeholders = any(member.stakeholder for member in members)
         for heading, member_buttons in buttons_by_heading.items():
             is_unassigned = heading == _MEMBERS and has_stakeholders
             blocks += (
@@ -427,107 +439,112 @@ def listed(
             )
     else:
         names = {
-            heading: _commas([button.label for button in member_buttons])
+            heading: _join_with_commas([button.label for button in member_buttons])
             for heading, member_buttons in buttons_by_heading.items()
         }
         blocks.append(
             Paragraph(names[_MEMBERS]) if [*names] == [_MEMBERS] else FieldList(tuple(names.items()))
         )
-        if coordinates:
+        if is_coordinator:
             blocks.append(ButtonRow((make_button(Text("Add people"), "member add", group.id), invite)))
-        options = ((verbatim(member.name), f"#{member.number}") for member in seats)
+        options = ((verbatim_text(member.name), f"#{member.number}") for member in members)
         blocks.append(make_select(Text("Choose a member"), "member show", group.id, "who", options))
-    return Reply((*blocks, ButtonRow(tuple(turns))) if turns else tuple(blocks))
+    return Reply((*blocks, ButtonRow(tuple(page_buttons))) if page_buttons else tuple(blocks))
 
 
 _MEMBERS = Text("Members")
 
 
-def _heads(seat: Member) -> LazyText:
-    if not seat.votes:
+def _get_heading(member: Member) -> LazyText:
+    if not member.can_vote:
         return Text("Staff")
-    return format_stakeholder(capitalize_first(seat.stakeholder)) if seat.stakeholder else _MEMBERS
+    return format_stakeholder(capitalize_first(member.stakeholder)) if member.stakeholder else _MEMBERS
 
 
-def _named(seat: Member, away_until: datetime | None) -> LazyText:
+def _format_listed_name(member: Member, away_until: datetime | None) -> LazyText:
     """Return a member's name with a note on their status or role, such as "Ana (coordinator)"."""
-    if seat.invitation:
+    if member.invitation:
         note: LazyText = Text("invited", context="member")
-    elif seat.expected:
+    elif member.is_expected:
         note = Text("not here yet")
-    elif seat.gone_at is not None:
-        note = Text("lost the role") if seat.lost_role else Text("left the channel")
-    elif seat.pending:
+    elif member.deactivated_at is not None:
+        note = Text("lost the role") if member.lost_role else Text("left the channel")
+    elif member.pending:
         note = Text("waits to be let in")
     elif away_until is not None:
         note = Text("away until {day}", day=ShortDay(away_until))
-    elif seat.role is Role.MEMBER and seat.term_until is None:
-        return verbatim(seat.name)
-    elif seat.role is Role.MEMBER and seat.term_until:
-        note = Text("until {day}", day=term_day(seat.term_until))
+    elif member.role is Role.MEMBER and member.term_ends_at is None:
+        return verbatim_text(member.name)
+    elif member.role is Role.MEMBER and member.term_ends_at:
+        note = Text("until {day}", day=format_term_end(member.term_ends_at))
     else:
-        note = with_term(format_role(seat.role), seat.term_until)
-    return Text("{name} ({note})", name=seat.name, note=note)
+        note = with_term(format_role(member.role), member.term_ends_at)
+    return Text("{name} ({note})", name=member.name, note=note)
 
 
-def _commas(names: Sequence[LazyText]) -> LazyText:
+def _join_with_commas(names: Sequence[LazyText]) -> LazyText:
     first, *others = names
     for name in others:
         first = Text("{names}, {name}", names=first, name=name)
     return first
 
 
-def one(seat: Member, statement: str, *, coordinates: bool, appoints: bool, can_ask: bool) -> Reply:
+def render_member_profile(
+    member: Member, statement: str, *, is_coordinator: bool, is_administrator: bool, can_propose_recall: bool
+) -> Reply:
     """Render a member's profile for somebody else, with the buttons that the viewer may use.
 
     A workspace administrator can make the member a coordinator. `can_propose_recall` means that only a vote
     can take the member's role away, and that the viewer may ask for one.
     """
-    blocks: list[Block] = [Paragraph(_who(seat)), Paragraph(join_lines(_since(seat), *_term(seat)))]
-    if details := [verbatim(part) for part in (seat.affiliation, seat.region) if part]:
-        blocks.append(Paragraph(_commas(details)))
+    blocks: list[Block] = [
+        Paragraph(_format_representation(member)),
+        Paragraph(join_lines(_format_member_since(member), *_format_term(member))),
+    ]
+    if details := [verbatim_text(part) for part in (member.affiliation, member.region) if part]:
+        blocks.append(Paragraph(_join_with_commas(details)))
     if statement:
-        blocks.append(FieldList(((Text("Statement of interest"), verbatim(statement)),)))
-    change = (Button(Text("Change role"), "member role", seat.mark),) if coordinates else ()
-    if can_ask:
+        blocks.append(FieldList(((Text("Statement of interest"), verbatim_text(statement)),)))
+    change = (Button(Text("Change role"), "member role", member.button_payload),) if is_coordinator else ()
+    if can_propose_recall:
         recall_button = Button(
-            Text("Propose somebody else"), "member replace", (*seat.mark, ("window", "yes"))
+            Text("Propose somebody else"), "member replace", (*member.button_payload, ("window", "yes"))
         )
         blocks.append(ButtonRow((*change, recall_button)))
-    elif coordinates:
-        blocks.append(ButtonRow((*change, Button(Text("Remove"), "member remove", seat.mark))))
-    elif appoints and seat.role is not Role.COORDINATOR:
-        values = (*seat.mark, ("role", Role.COORDINATOR.value))
+    elif is_coordinator:
+        blocks.append(ButtonRow((*change, Button(Text("Remove"), "member remove", member.button_payload))))
+    elif is_administrator and member.role is not Role.COORDINATOR:
+        values = (*member.button_payload, ("role", Role.COORDINATOR.value))
         blocks.append(ButtonRow((Button(Text("Make coordinator"), "member role", values),)))
     return Reply(tuple(blocks))
 
 
-def _who(seat: Member) -> Text:
-    if seat.stakeholder:
+def _format_representation(member: Member) -> Text:
+    if member.stakeholder:
         return Text(
             "{who} represents: {stakeholder}.",
-            who=Bold(seat.name),
-            stakeholder=StakeholderName(seat.stakeholder),
+            who=Bold(member.name),
+            stakeholder=StakeholderName(member.stakeholder),
         )
-    if not seat.votes:
-        return Text("{who} does not vote.", who=Bold(seat.name))
-    return Text("{who} is a member.", who=Bold(seat.name))
+    if not member.can_vote:
+        return Text("{who} does not vote.", who=Bold(member.name))
+    return Text("{who} is a member.", who=Bold(member.name))
 
 
-def _term(seat: Member) -> tuple[LazyText, ...]:
-    if seat.term_until is None:
+def _format_term(member: Member) -> tuple[LazyText, ...]:
+    if member.term_ends_at is None:
         return ()
-    until = Text("Last day of the term: {day}.", day=term_day(seat.term_until))
-    if seat.terms < 2:
+    until = Text("Last day of the term: {day}.", day=format_term_end(member.term_ends_at))
+    if member.term_count < 2:
         return (until,)
-    return until, Text("{name}: {term}.", name=seat.name, term=in_a_row(seat.terms))
+    return until, Text("{name}: {term}.", name=member.name, term=format_term_number(member.term_count))
 
 
-def _since(seat: Member) -> Text:
-    if seat.pending:
-        return Text("{name} waits to be let in.", name=seat.name)
-    since = ShortDay(seat.since)
-    match seat.role:
+def _format_member_since(member: Member) -> Text:
+    if member.pending:
+        return Text("{name} waits to be let in.", name=member.name)
+    since = ShortDay(member.joined_at)
+    match member.role:
         case Role.COORDINATOR:
             return Text("Coordinator. Member since {day}.", day=since)
         case Role.FACILITATOR:
@@ -538,27 +555,27 @@ def _since(seat: Member) -> Text:
             return Text("Member since {day}.", day=since)
 
 
-def mine(
+def render_own_membership(
     group: Group,
-    seat: Member,
+    member: Member,
     statement: str,
     alternate: str,
     away_until: datetime | None,
     *,
-    speaks: bool,
+    can_change_stakeholder: bool,
     can_resign: bool,
 ) -> Reply:
     """Render the caller's own membership, with buttons to change it."""
     description = Text("You are a member of {group}.", group=group.name)
-    if seat.stakeholder:
+    if member.stakeholder:
         description = Text(
             "You are a member of {group}. You represent: {stakeholder}.",
             group=group.name,
-            stakeholder=StakeholderName(seat.stakeholder),
+            stakeholder=StakeholderName(member.stakeholder),
         )
     rows: list[tuple[LazyText, LazyText]] = [
-        (Text("Statement of interest"), verbatim(statement) if statement else NONE),
-        (Text("Substitute"), verbatim(alternate) if alternate else NONE),
+        (Text("Statement of interest"), verbatim_text(statement) if statement else NONE_LABEL),
+        (Text("Substitute"), verbatim_text(alternate) if alternate else NONE_LABEL),
     ]
     if away_until is not None:
         rows.append((Text("Away until"), Text("{day}", day=ShortDay(away_until))))
@@ -566,12 +583,12 @@ def mine(
         make_button(Text("Declare interest"), "member declare", group.id),
         make_button(Text("Substitute"), "member alternate", group.id),
         *((make_button(Text("Resign"), "member resign", group.id),) if can_resign else ()),
-        *own_buttons(group, speaks=speaks),
+        *make_membership_buttons(group, can_change_stakeholder=can_change_stakeholder),
     )
     return Reply(
         (
             Heading(Text("My membership")),
-            Paragraph(join_lines(description, *_term(seat))),
+            Paragraph(join_lines(description, *_format_term(member))),
             FieldList(tuple(rows)),
             ButtonRow(buttons),
         )
@@ -581,11 +598,11 @@ def mine(
 # Absences
 
 
-def away(
+def render_absences(
     spans: Sequence[tuple[datetime, datetime]],
     name: str,
-    at: datetime,
-    besides: Sequence[LazyText],
+    now: datetime,
+    consequences: Sequence[LazyText],
     *buttons: Button,
 ) -> Reply:
     """Render a member's absences. `name` is empty if they are the caller's own.
@@ -594,17 +611,17 @@ def away(
     """
     if not spans:
         present = Text("{name} is here.", name=name) if name else Text("You are here.")
-        return Reply.of(
-            Text("{here} {vote}", here=present, vote=besides[0]) if besides else present, *buttons
+        return Reply.from_text(
+            Text("{here} {vote}", here=present, vote=consequences[0]) if consequences else present, *buttons
         )
-    texts = [_span(since if since > at else None, until, name) for since, until in spans]
-    if besides and len(texts) == 1:
-        texts, besides = [Text("{away} {turn}", away=texts[0], turn=besides[0])], besides[1:]
-    paragraphs = tuple(map(Paragraph, (*texts, *besides)))
+    texts = [_format_absence(since if since > now else None, until, name) for since, until in spans]
+    if consequences and len(texts) == 1:
+        texts, consequences = [Text("{away} {turn}", away=texts[0], turn=consequences[0])], consequences[1:]
+    paragraphs = tuple(map(Paragraph, (*texts, *consequences)))
     return Reply((*paragraphs, ButtonRow(buttons)) if buttons else paragraphs)
 
 
-def _span(since: datetime | None, until: datetime, name: str) -> LazyText:
+def _format_absence(since: datetime | None, until: datetime, name: str) -> LazyText:
     if since is None and name:
         return Text("{name} is away until {until}.", name=name, until=ShortDay(until))
     if since is None:

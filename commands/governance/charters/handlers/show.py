@@ -13,9 +13,9 @@ from bot.models.charter_values import QuorumRule
 from bot.models.charters import Charter, load_charter
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
-from bot.rendering.phrases import rules_name
-from commands.governance.charters.commands import Current
-from commands.governance.charters.lookup import presets
+from bot.rendering.phrases import format_charter_title
+from commands.governance.charters.commands import ShowCharter
+from commands.governance.charters.lookup import load_presets
 from commands.governance.charters.views import overview
 from commands.polls.api.opening import group_rules
 from storage.charters import charters
@@ -23,18 +23,18 @@ from storage.charters.charters import StoredCharter
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-PURPOSE = "charter"
+CHARTER_POLL_PURPOSE = "charter"
 """The `purpose` of a poll that decides on a charter."""
 
 
-def current(ctx: CommandContext[UnitOfWork], command: Current) -> Reply:
+def show_charter(ctx: CommandContext[UnitOfWork], command: ShowCharter) -> Reply:
     """Show the charter in force, an earlier version of it, or a preset."""
     stored = charters.get_current(ctx.tx, ctx.group.id)
     if command.preset is not None:
-        return _other(ctx, command, stored)
+        return _show_preset(ctx, command, stored)
     selected = stored
     if command.version:
-        versions = {adopted.version: adopted for adopted in charters.history(ctx.tx, ctx.group.id)}
+        versions = {adopted.version: adopted for adopted in charters.list_adopted(ctx.tx, ctx.group.id)}
         if command.version not in versions:
             raise not_found(Text("There is no version {version}.", version=command.version))
         selected = versions[command.version]
@@ -42,58 +42,66 @@ def current(ctx: CommandContext[UnitOfWork], command: Current) -> Reply:
     assert selected.version is not None
     assert selected.adopted_at is not None
     if not command.all_ and selected.id == stored.id:
-        is_forming = ctx.group.stage is GroupStatus.FORMING
-        other_preset = next(name for name in presets() if name != charter.preset)
-        return overview.rules(
+        is_forming = ctx.group.status is GroupStatus.FORMING
+        other_preset = next(name for name in load_presets() if name != charter.preset)
+        return overview.render_charter_summary(
             ctx.group,
             charter,
-            how_many_vote(ctx, charter),
+            describe_quorum(ctx, charter),
             selected.version,
             selected.adopted_at,
             other_preset,
-            forming=is_forming,
-            coordinates=ctx.is_coordinator,
+            is_forming=is_forming,
+            is_coordinator=ctx.is_coordinator,
         )
     history = [
-        (adopted.version, rules_name(load_charter(adopted.rules)), adopted.adopted_at)
-        for adopted in charters.history(ctx.tx, ctx.group.id)
+        (adopted.version, format_charter_title(load_charter(adopted.rules)), adopted.adopted_at)
+        for adopted in charters.list_adopted(ctx.tx, ctx.group.id)
         if adopted.version is not None and adopted.adopted_at is not None
     ]
-    return overview.version(
+    return overview.render_charter_version(
         ctx.group, charter, selected.version, selected.adopted_at, selected.overrides, history
     )
 
 
-def needed_now(ctx: CommandContext[UnitOfWork], turnout: QuorumRule, method: str) -> group_rules.Needed:
+def compute_quorum_now(
+    ctx: CommandContext[UnitOfWork], quorum_rule: QuorumRule, method: str
+) -> group_rules.DecisionQuorum:
     """Return how many members would have to vote in a one-week poll that opens now."""
-    return group_rules.needed_in(ctx.tx, ctx.group.id, turnout, method, ctx.now, ctx.now + timedelta(days=7))
-
-
-def how_many_vote(ctx: CommandContext[UnitOfWork], charter: Charter) -> LazyText | None:
-    """Describe a charter's quorum for the group's current size, or return None if it has no such rule."""
-    policy = charter.terms
-    if policy.turnout is None:
-        return None
-    method = policy.methods[0]
-    return group_rules.turnout_words(policy.turnout, method, needed_now(ctx, policy.turnout, method))
-
-
-def _other(ctx: CommandContext[UnitOfWork], command: Current, stored: StoredCharter) -> Reply:
-    assert command.preset is not None
-    return overview.preset(
-        ctx.group,
-        command.preset,
-        list(presets().values()),
-        load_charter(stored.rules),
-        coordinates=ctx.is_coordinator and ctx.group.stage is not GroupStatus.CLOSED,
-        whole=command.all_,
+    return group_rules.compute_group_quorum(
+        ctx.tx, ctx.group.id, quorum_rule, method, ctx.now, ctx.now + timedelta(days=7)
     )
 
 
-def within(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
+def describe_quorum(ctx: CommandContext[UnitOfWork], charter: Charter) -> LazyText | None:
+    """Describe a charter's quorum for the group's current size, or return None if it has no such rule."""
+    policy = charter.policy
+    if policy.turnout is None:
+        return None
+    method = policy.methods[0]
+    return group_rules.format_quorum_rule(
+        policy.turnout, method, compute_quorum_now(ctx, policy.turnout, method)
+    )
+
+
+def _show_preset(ctx: CommandContext[UnitOfWork], command: ShowCharter, stored: StoredCharter) -> Reply:
+    assert command.preset is not None
+    return overview.render_preset(
+        ctx.group,
+        command.preset,
+        list(load_presets().values()),
+        load_charter(stored.rules),
+        is_coordinator=ctx.is_coordinator and ctx.group.status is not GroupStatus.CLOSED,
+        in_full=command.all_,
+    )
+
+
+def get_charter_poll_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> RelatedDetails:
     """Return a button that shows the proposed preset, for the details of a poll on a charter."""
-    stored = charters.by_key(ctx.tx, poll.subject) if poll.purpose == PURPOSE else None
+    stored = charters.find_by_key(ctx.tx, poll.subject) if poll.purpose == CHARTER_POLL_PURPOSE else None
     if stored is None:
         return RelatedDetails()
-    read = make_button(Text("Read these rules"), Current.path, ctx.group.id, preset=stored.preset, all="yes")
+    read = make_button(
+        Text("Read these rules"), ShowCharter.path, ctx.group.id, preset=stored.preset, all="yes"
+    )
     return RelatedDetails(buttons=(read,))

@@ -7,13 +7,13 @@ from bot.framework.params import EntityParam, LongTextParam, TextParam
 from bot.i18n import Text
 from storage.polls.polls import Poll
 
-LONGEST: Final = 200
+MAX_POLICY_TEXT_LENGTH: Final = 200
 """Maximum length of the terms and of each standing question, in characters."""
-DECLARER: Final = "member with a statement"
+STATEMENT_AUTHOR_ENTITY: Final = "member with a statement"
 """The entity type that the yearly job looks up."""
 
 
-class Show(Command):
+class ShowPolicy(Command):
     path = "words"
     aliases = ("words show", "group words", "terms")
     title = Text("Terms and questions")
@@ -24,7 +24,7 @@ class Show(Command):
     entry_points = (MenuItem(Menu.MORE),)
 
 
-class Set(Command):
+class SetPolicy(Command):
     """An omitted text is kept. "-", or an empty form field, removes it."""
 
     path = "words set"
@@ -42,7 +42,7 @@ class Set(Command):
             description=Text("what holds for contributions, or - for nothing"),
             label=Text("Terms for contributions"),
             hint=Text("A sentence or a link. Who joins reads it."),
-            max_length=LONGEST,
+            max_length=MAX_POLICY_TEXT_LENGTH,
         ),
     ] = ""
     proposal: Annotated[
@@ -51,7 +51,7 @@ class Set(Command):
             description=Text("what is asked of each proposal, or - for nothing"),
             label=Text("Question for each proposal"),
             hint=Text("Such as: Who is affected and not here?"),
-            max_length=LONGEST,
+            max_length=MAX_POLICY_TEXT_LENGTH,
         ),
     ] = ""
     member: Annotated[
@@ -60,12 +60,12 @@ class Set(Command):
             description=Text("what is asked of each member, or - for nothing"),
             label=Text("Question for each member"),
             hint=Text("Such as: For whom do you speak?"),
-            max_length=LONGEST,
+            max_length=MAX_POLICY_TEXT_LENGTH,
         ),
     ] = ""
 
 
-class Answer(Command):
+class AnswerProposalQuestion(Command):
     path = "words answer"
     title = Text("Answer")
     description = Text("Answer the group's question about your proposal")

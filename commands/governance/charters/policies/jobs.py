@@ -13,7 +13,9 @@ from storage.session import UnitOfWork
 def request_yearly_statement(ctx: CommandContext[UnitOfWork], member: tuple[int, Member]) -> None:
     """Ask a member to confirm a statement of interest that is a year old."""
     group_id, membership = member
-    policies.ask_member(ctx.tx, group_id, membership.number, ctx.now)
-    policies.ask_in_a_year(ctx.tx, group_id, membership.number, ctx.now)
+    policies.request_statement(ctx.tx, group_id, membership.number, ctx.now)
+    policies.schedule_yearly_request(ctx.tx, group_id, membership.number, ctx.now)
     # The request has the same text as last year's, so it has to be marked as a repeat.
-    delivery_log.wake(ctx.tx, membership.person_id, ctx.now, repeat=f"{ConfirmStatement.path} {group_id}")
+    delivery_log.wake_planner(
+        ctx.tx, membership.person_id, ctx.now, repeat=f"{ConfirmStatement.path} {group_id}"
+    )

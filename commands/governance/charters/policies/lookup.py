@@ -11,14 +11,14 @@ from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
 
-def find_declarer(ctx: CommandContext[UnitOfWork], typed: str, is_key: bool) -> tuple[int, Member]:
+def get_statement_author(ctx: CommandContext[UnitOfWork], raw: str, is_key: bool) -> tuple[int, Member]:
     """Return the group id and the membership for a job subject of the form "group id/participant".
 
     Raises:
         CommandError: The member has left, or the group is closed.
     """
-    group_id, number = map(int, typed.split("/"))
+    group_id, number = map(int, raw.split("/"))
     membership = memberships.find_by_number(ctx.tx, group_id, number)
-    if membership is None or people.get_group(ctx.tx, group_id).stage is GroupStatus.CLOSED:
+    if membership is None or people.get_group(ctx.tx, group_id).status is GroupStatus.CLOSED:
         raise not_found(Text("There is no such person."))
     return group_id, membership

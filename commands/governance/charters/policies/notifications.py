@@ -10,7 +10,7 @@ from typing import Final
 from bot.blocks import make_button
 from bot.framework.context import CommandContext
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, LazyText, Text, verbatim
+from bot.i18n import Bold, LazyText, Text, verbatim_text
 from bot.rendering.phrases import with_group_name, with_label
 from commands.governance.charters.policies.commands import ConfirmStatement
 from storage.charters import policies
@@ -18,16 +18,16 @@ from storage.groups import groups
 from storage.members import interests
 from storage.session import UnitOfWork
 
-ASKED_FOR: Final = timedelta(days=60)
+CONFIRMATION_PERIOD: Final = timedelta(days=60)
 """How long the yearly request stays in the inbox. Daily notifications would repeat it after 90 days."""
-_QUOTED: Final = 200
+_MAX_QUOTE_LENGTH: Final = 200
 """Characters of a statement that an inbox item quotes."""
 
 
-def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
+def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the caller's requests to make a statement of interest or to confirm an existing one."""
-    for request in policies.of_person(ctx.tx, ctx.person.id or 0):
-        statement = interests.last(ctx.tx, request.group_id, request.participant, None)
+    for request in policies.list_statement_requests(ctx.tx, ctx.person_id.id or 0):
+        statement = interests.find_latest_statement(ctx.tx, request.group_id, request.participant, None)
         group_name = groups.get_other_group_name(ctx.tx, ctx.group_or_none, request.group_id)
         details = make_button(Text("Details"), "member show", request.group_id)
         if not statement and request.question:
@@ -37,14 +37,14 @@ def needs(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 (answer,),
                 page=details,
             )
-        elif statement and ctx.now < request.since + ASKED_FOR:
+        elif statement and ctx.now < request.since + CONFIRMATION_PERIOD:
             label: LazyText = (
-                verbatim(request.question) if request.question else Text("Your statement of interest:")
+                verbatim_text(request.question) if request.question else Text("Your statement of interest:")
             )
             text = Text(
                 "{about} “{statement}” {question}",
                 about=label,
-                statement=textwrap.shorten(statement, _QUOTED, placeholder="…"),
+                statement=textwrap.shorten(statement, _MAX_QUOTE_LENGTH, placeholder="…"),
                 question=Bold(Text("Is this still right?")),
             )
             confirm = make_button(Text("Still right"), ConfirmStatement.path, request.group_id)

@@ -12,18 +12,18 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def may_answer(ctx: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
+def get_editable_answer(ctx: CommandContext[UnitOfWork], poll: Poll) -> ProposalAnswer:
     """Return a poll's standing question and answer, if the caller may edit the answer.
 
     Raises:
         CommandError: The poll has no question, the caller is neither its proposer nor a facilitator, or the
             poll has ended, after which the answer must stay as voters saw it.
     """
-    answer, membership = policies.of_poll(ctx.tx, poll.id), ctx.membership_or_none
+    answer, membership = policies.find_proposal_answer(ctx.tx, poll.id), ctx.membership_or_none
     if answer is None:
         raise CommandError(Text("The group has no question about this poll."))
     if membership is None or (
-        membership.number != poll.opener and membership.acts_as.rank < Role.FACILITATOR.rank
+        membership.number != poll.proposer and membership.effective_role.rank < Role.FACILITATOR.rank
     ):
         raise permission_denied(Text("Only who asked or a facilitator can answer this."))
     if poll.ended_at is not None:

@@ -16,40 +16,40 @@ from bot.models.charter_values import (
 from commands.polls.api.opening import group_rules
 
 
-def _number(value: Any) -> LazyText:
+def _format_number(value: Any) -> LazyText:
     return Text("{number}", number=value)
 
 
-def _typed(value: str) -> LazyText:
+def _format_code(value: str) -> LazyText:
     return Text("{value}", value=Code(value))
 
 
-def _each(words: Callable[[Any], TextArg]) -> Callable[[Sequence[Any]], LazyText]:
-    return lambda values: Text("{names}", names=join_and(*map(words, values)))
+def _make_list_formatter(format_value: Callable[[Any], TextArg]) -> Callable[[Sequence[Any]], LazyText]:
+    return lambda values: Text("{names}", names=join_and(*map(format_value, values)))
 
 
-def _step(step: AppealStage) -> LazyText:
-    text: LazyText = Text("{body}", body=step.body)
-    if step.support > 1:
-        text = Text("{step} (an appeal needs {people} people)", step=text, people=step.support)
+def _format_appeal_stage(stage: AppealStage) -> LazyText:
+    text: LazyText = Text("{body}", body=stage.body)
+    if stage.min_supporters > 1:
+        text = Text("{step} (an appeal needs {people} people)", step=text, people=stage.min_supporters)
     return (
-        Text("{step}, time limit: {time}", step=text, time=format_duration(step.within))
-        if step.within
+        Text("{step}, time limit: {time}", step=text, time=format_duration(stage.time_limit))
+        if stage.time_limit
         else text
     )
 
 
-def _turnout(turnout: QuorumRule) -> LazyText:
-    if turnout.after is None:
-        return Text("{share} of the members", share=turnout.share)
-    time, share = format_duration(turnout.after), turnout.share
-    if not turnout.few:
+def _format_quorum_rule(rule: QuorumRule) -> LazyText:
+    if rule.reduced_after is None:
+        return Text("{share} of the members", share=rule.share)
+    time, share = format_duration(rule.reduced_after), rule.share
+    if not rule.reduced_quorum:
         return Text(
             "{share} of the members. After {time}, a quarter is enough, and at least 3. From 37 people on: 1.5 × √n",
             share=share,
             time=time,
         )
-    return Text("{share} of the members, or {n} after {time}", share=share, n=turnout.few, time=time)
+    return Text("{share} of the members, or {n} after {time}", share=share, n=rule.reduced_quorum, time=time)
 
 
 _YES, _NO = Text("yes"), Text("no")
@@ -75,9 +75,9 @@ _VISIBILITY: Final = {
 }
 _OPENERS: Final = {"member": Text("any member"), "facilitator": Text("facilitators")}
 _BINDING: Final = {True: _YES, False: Text("no, a facilitator declares the outcome")}
-Row = tuple[str, Text, Callable[[Any], LazyText]]
-TERMS: Final[tuple[Row, ...]] = (
-    ("methods", Text("Ways to vote"), _each(group_rules.method_text)),
+SettingDisplay = tuple[str, Text, Callable[[Any], LazyText]]
+CHARTER_SETTINGS: Final[tuple[SettingDisplay, ...]] = (
+    ("methods", Text("Ways to vote"), _make_list_formatter(group_rules.format_method)),
     ("binding", Text("Polls decide by themselves"), _BINDING.__getitem__),
     ("usual", Text("Usually open for"), format_duration),
     ("minimum", Text("Open for at least"), format_duration),
@@ -87,26 +87,26 @@ TERMS: Final[tuple[Row, ...]] = (
     ("visibility", Text("Votes"), _VISIBILITY.__getitem__),
     ("reasons", Text("Reasons"), lambda value: Text("required") if value == "required" else Text("optional")),
     ("openers", Text("Who can ask"), _OPENERS.__getitem__),
-    ("threshold", Text("Needed to pass"), group_rules.threshold_text),
-    ("quorum", Text("Quorum"), _number),
-    ("turnout", Text("Votes for a decision"), _turnout),
-    ("group_threshold", Text("Needed in each stakeholder group"), group_rules.threshold_text),
-    ("group_quorum", Text("Quorum in each stakeholder group"), _number),
-    ("groups", Text("Stakeholder groups that must vote"), _number),
-    ("represented", Text("Stakeholder groups that must have members"), _number),
-    ("cap", Text("Votes of one organisation that count"), _number),
-    ("counting", Text("Rankings are counted by"), _typed),
-    ("ratio", Text("Preferred to the last answer by"), _typed),
-    ("least", Text("People who must agree"), _number),
-    ("most_against", Text("Share that may be against"), _number),
-    ("most_opposed", Text("Votes that may be against"), _number),
-    ("most_abstaining", Text("Share that may abstain"), _number),
-    ("roll_quorum", Text("Quorum of all seats"), _number),
-    ("houses", Text("Needed in the houses"), _typed),
-    ("designations", Text("Consensus levels"), _each(str)),
+    ("threshold", Text("Needed to pass"), group_rules.format_charter_threshold),
+    ("quorum", Text("Quorum"), _format_number),
+    ("turnout", Text("Votes for a decision"), _format_quorum_rule),
+    ("group_threshold", Text("Needed in each stakeholder group"), group_rules.format_charter_threshold),
+    ("group_quorum", Text("Quorum in each stakeholder group"), _format_number),
+    ("groups", Text("Stakeholder groups that must vote"), _format_number),
+    ("represented", Text("Stakeholder groups that must have members"), _format_number),
+    ("cap", Text("Votes of one organisation that count"), _format_number),
+    ("counting", Text("Rankings are counted by"), _format_code),
+    ("ratio", Text("Preferred to the last answer by"), _format_code),
+    ("least", Text("People who must agree"), _format_number),
+    ("most_against", Text("Share that may be against"), _format_number),
+    ("most_opposed", Text("Votes that may be against"), _format_number),
+    ("most_abstaining", Text("Share that may abstain"), _format_number),
+    ("roll_quorum", Text("Quorum of all seats"), _format_number),
+    ("houses", Text("Needed in the houses"), _format_code),
+    ("designations", Text("Consensus levels"), _make_list_formatter(str)),
     ("asker_declares", Text("Who asked can declare the outcome"), lambda value: _YES if value else _NO),
     ("determination", Text("Outcome declared within"), format_duration),
     ("challenge", Text("Can be challenged for"), format_duration),
-    ("ladder", Text("Who decides about a challenge"), _each(_step)),
+    ("ladder", Text("Who decides about a challenge"), _make_list_formatter(_format_appeal_stage)),
 )
 """The name, label and formatter of each setting, in display order."""

@@ -18,54 +18,56 @@ from bot.blocks import (
     StatusLine,
     make_button,
 )
-from bot.framework.buttons import NO
-from bot.i18n import Code, LazyText, Plural, ShortDay, Text, join_and, verbatim
-from bot.models.charters import OVERRIDE, Charter, PollPolicy
+from bot.framework.buttons import CANCEL_PATH
+from bot.i18n import Code, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
+from bot.models.charters import OVERRIDE_SOURCE, Charter, PollPolicy
 from bot.models.interactions import Reply
 from bot.models.members import Group
-from bot.rendering.phrases import rules_name, with_label
-from commands.governance.charters.lookup import OURS
+from bot.rendering.phrases import format_charter_title, with_label
+from commands.governance.charters.lookup import GENERIC_PRESETS
 from commands.governance.charters.views import labels
 from commands.polls.api.opening import group_rules
 
 
-def sourced(value: LazyText, source: str) -> LazyText:
+def format_with_source(value: LazyText, source: str) -> LazyText:
     """Append a value's source in parentheses, unless the value is Convenor's own default."""
     if source.startswith("our choice"):
         return value
-    if source == OVERRIDE:
+    if source == OVERRIDE_SOURCE:
         return Text("{value} (chosen by the group)", value=value)
     return Text("{value} ({source})", value=value, source=source)
 
 
-def all_terms(charter: Charter) -> list[Block]:
+def render_full_charter(charter: Charter) -> list[Block]:
     """Render every setting and note of a charter, each with its source."""
     blocks: list[Block] = []
-    if charter.preset not in OURS:
+    if charter.preset not in GENERIC_PRESETS:
         blocks.append(Paragraph(Text("Source: {document}", document=charter.document)))
-    blocks.append(Paragraph(_usual(charter)))
-    blocks.append(FieldList(_rows(charter, charter.terms, "")))
+    blocks.append(Paragraph(_explain_default_method(charter)))
+    blocks.append(FieldList(_make_setting_rows(charter, charter.policy, "")))
     for kind, policy in charter.kinds.items():
         blocks.append(Paragraph(Text("For polls of the kind {kind}:", kind=Code(kind))))
-        blocks.append(FieldList(_rows(charter, policy, kind)))
+        blocks.append(FieldList(_make_setting_rows(charter, policy, kind)))
     if charter.notes:
         blocks.append(Paragraph(Text("People look after these rules themselves:")))
-    blocks += [Paragraph(sourced(verbatim(note.text), note.source)) for note in charter.notes]
+    blocks += [Paragraph(format_with_source(verbatim_text(note.text), note.source)) for note in charter.notes]
     return blocks
 
 
-def _rows(charter: Charter, terms: PollPolicy, kind: str) -> tuple[tuple[LazyText, LazyText], ...]:
-    given = terms.given()
+def _make_setting_rows(
+    charter: Charter, policy: PollPolicy, kind: str
+) -> tuple[tuple[LazyText, LazyText], ...]:
+    given = policy.get_specified()
     return tuple(
-        (label, sourced(format_value(given[name]), charter.source(name, kind)))
-        for name, label, format_value in labels.TERMS
+        (label, format_with_source(format_value(given[name]), charter.get_source(name, kind)))
+        for name, label, format_value in labels.CHARTER_SETTINGS
         if name in given
     )
 
 
-def unfit(method: str, missing: Sequence[str]) -> LazyText:
+def format_unsupported_settings(method: str, missing: Sequence[str]) -> LazyText:
     """Format the error that a voting method does not support some of a charter's settings."""
-    label_by_name = {name: label for name, label, _ in labels.TERMS}
+    label_by_name = {name: label for name, label, _ in labels.CHARTER_SETTINGS}
     settings = (
         Text("“{rule}”", rule=label_by_name[name])
         if name in label_by_name
@@ -82,54 +84,62 @@ def unfit(method: str, missing: Sequence[str]) -> LazyText:
 # The charter in force
 
 
-def rules(
+def render_charter_summary(
     group: Group,
     charter: Charter,
-    turnout: LazyText | None,
+    quorum_text: LazyText | None,
     version: int,
     since: datetime,
-    other: str,
+    other_preset: str,
     *,
-    forming: bool,
-    coordinates: bool,
+    is_forming: bool,
+    is_coordinator: bool,
 ) -> Reply:
     """Render a summary of the charter in force. The "Other rules" button opens `other_preset`."""
     change_note = (
         Text("A coordinator can change these rules until the first poll has closed.")
-        if forming
+        if is_forming
         else Text("Members change these rules by a poll.")
     )
     read_all = make_button(Text("Read all rules"), "group charter", group.id, all="yes")
-    others = make_button(Text("Other rules"), "group charter", group.id, preset=other)
+    others = make_button(Text("Other rules"), "group charter", group.id, preset=other_preset)
     change_quorum = make_button(Text("Change number"), "group charter turnout", group.id)
     footnote = Text(
         "{rules}. Version {version}, since {day}.",
-        rules=rules_name(charter),
+        rules=format_charter_title(charter),
         version=version,
         day=ShortDay(since),
     )
     return Reply(
         (
             Heading(Text("How we decide")),
-            Paragraph(how(charter)),
-            Paragraph(Text("{quorum} {names}", quorum=_quorum(charter, turnout), names=_visible(charter))),
+            Paragraph(describe_decision_rule(charter)),
+            Paragraph(
+                Text(
+                    "{quorum} {names}",
+                    quorum=_describe_quorum(charter, quorum_text),
+                    names=_describe_visibility(charter),
+                )
+            ),
             Paragraph(change_note),
-            ButtonRow((read_all, *((change_quorum,) if turnout and coordinates else ()), others)),
+            ButtonRow((read_all, *((change_quorum,) if quorum_text and is_coordinator else ()), others)),
             Footnote(footnote),
         )
     )
 
 
-def _usual(charter: Charter) -> LazyText:
-    return group_rules.explain(charter.terms.ruled(charter.terms.methods[0]))
+def _explain_default_method(charter: Charter) -> LazyText:
+    return group_rules.explain_rules(charter.policy.to_rule_values(charter.policy.methods[0]))
 
 
-def how(charter: Charter) -> LazyText:
+def describe_decision_rule(charter: Charter) -> LazyText:
     """Describe in a sentence or two what a proposal needs in order to pass.
 
     Generic presets have a fixed description. Otherwise, or after overrides, it is generated from the settings.
     """
-    is_changed = any(source == OVERRIDE for name, source in charter.sources.items() if name != "turnout")
+    is_changed = any(
+        source == OVERRIDE_SOURCE for name, source in charter.sources.items() if name != "turnout"
+    )
     match "" if is_changed else charter.preset:
         case "majority":
             return Text("More yes than no decides. Abstaining does not count.")
@@ -138,15 +148,15 @@ def how(charter: Charter) -> LazyText:
         case "balanced":
             return Text("More yes than no decides, in total and in each stakeholder group that votes.")
         case _:
-            return _usual(charter)
+            return _explain_default_method(charter)
 
 
-def _quorum(charter: Charter, turnout: LazyText | None) -> LazyText:
-    policy = charter.terms
+def _describe_quorum(charter: Charter, quorum_text: LazyText | None) -> LazyText:
+    policy = charter.policy
     if policy.quorum:
         return Text("{share} of the members must vote.", share=policy.quorum)
-    if turnout:
-        return turnout
+    if quorum_text:
+        return quorum_text
     if policy.groups:
         return Plural(
             "At least {n} stakeholder group must vote, or all if there are fewer.",
@@ -156,8 +166,8 @@ def _quorum(charter: Charter, turnout: LazyText | None) -> LazyText:
     return Text("There is no quorum.")
 
 
-def _visible(charter: Charter) -> Text:
-    match charter.terms.visibility:
+def _describe_visibility(charter: Charter) -> Text:
+    match charter.policy.visibility:
         case "open":
             return Text("Names are shown at once.")
         case "secret":
@@ -166,7 +176,7 @@ def _visible(charter: Charter) -> Text:
             return Text("Names are shown after a poll closes.")
 
 
-def version(
+def render_charter_version(
     group: Group,
     charter: Charter,
     number: int,
@@ -178,10 +188,10 @@ def version(
 
     `versions` holds the number, title and adoption time of each version.
     """
-    blocks: list[Block] = [Heading(rules_name(charter))]
+    blocks: list[Block] = [Heading(format_charter_title(charter))]
     if overrides:
         blocks.append(Paragraph(Text("Chosen by the group: {overrides}", overrides=Code(overrides))))
-    blocks += all_terms(charter)
+    blocks += render_full_charter(charter)
     if len(versions) > 1:
         options = tuple(
             SelectOption(
@@ -197,7 +207,11 @@ def version(
         )
         blocks.append(
             Select(
-                Text("All versions"), "group charter", (*group.mark, ("all", "yes")), "version", options[-25:]
+                Text("All versions"),
+                "group charter",
+                (*group.button_payload, ("all", "yes")),
+                "version",
+                options[-25:],
             )
         )
     return Reply(
@@ -208,61 +222,68 @@ def version(
 # Presets and changes
 
 
-def preset(
+def render_preset(
     group: Group,
     charter: Charter,
     presets: Sequence[Charter],
     current: Charter,
     *,
-    coordinates: bool,
-    whole: bool,
+    is_coordinator: bool,
+    in_full: bool,
 ) -> Reply:
     """Render a preset in brief or in full, with a menu of presets and, for coordinators, a button to use it."""
-    options = tuple(SelectOption(rules_name(candidate), candidate.preset) for candidate in presets)
+    options = tuple(SelectOption(format_charter_title(candidate), candidate.preset) for candidate in presets)
     buttons = []
-    if coordinates and charter.preset != current.preset:
+    if is_coordinator and charter.preset != current.preset:
         use = make_button(Text("Use these rules"), "group charter propose", group.id, preset=charter.preset)
         buttons.append(use)
-    if not whole:
+    if not in_full:
         read = make_button(
             Text("Read all rules"), "group charter", group.id, preset=charter.preset, all="yes"
         )
         buttons.append(read)
     return Reply(
         (
-            Heading(rules_name(charter)),
-            *(all_terms(charter) if whole else (Paragraph(how(charter)),)),
+            Heading(format_charter_title(charter)),
+            *(render_full_charter(charter) if in_full else (Paragraph(describe_decision_rule(charter)),)),
             Select(
-                Text("Other rules"), "group charter", group.mark, "preset", options, selected=charter.preset
+                Text("Other rules"),
+                "group charter",
+                group.button_payload,
+                "preset",
+                options,
+                selected=charter.preset,
             ),
             *((ButtonRow(tuple(buttons)),) if buttons else ()),
-            Footnote(Text("Your group uses {rules}.", rules=rules_name(current))),
+            Footnote(Text("Your group uses {rules}.", rules=format_charter_title(current))),
         )
     )
 
 
-def adopted(rules: Charter, turnout: LazyText | None, *undo: Button) -> Reply:
+def render_charter_adopted(charter: Charter, quorum_text: LazyText | None, *undo: Button) -> Reply:
     """Render the confirmation for a coordinator who has just changed the charter."""
-    changed = with_label(Text("Changed:"), Text("your group uses {rules} now.", rules=rules_name(rules)))
-    if turnout and rules.sources.get("turnout") == OVERRIDE:
-        changed = Text("{said} {sentence}", said=changed, sentence=turnout)
+    changed = with_label(
+        Text("Changed:"), Text("your group uses {rules} now.", rules=format_charter_title(charter))
+    )
+    if quorum_text and charter.sources.get("turnout") == OVERRIDE_SOURCE:
+        changed = Text("{said} {sentence}", said=changed, sentence=quorum_text)
     return Reply((Paragraph(changed), ButtonRow(undo)))
 
 
-def announced(group: Group, rules: Charter) -> tuple[Block, ...]:
+def render_charter_announcement(group: Group, charter: Charter) -> tuple[Block, ...]:
     """Render the announcement of a new charter to the group."""
-    changed = with_label(Text("New rules:"), Text("{rules}.", rules=rules_name(rules)))
+    changed = with_label(Text("New rules:"), Text("{rules}.", rules=format_charter_title(charter)))
     return Paragraph(changed), ButtonRow((make_button(Text("How we decide"), "group charter", group.id),))
 
 
-def asks(confirm: Button, rules: Charter) -> Reply:
+def render_proposal_confirmation(confirm: Button, charter: Charter) -> Reply:
     """Render the question that a coordinator confirms before a charter is put to a vote."""
     question = Text("Members vote on this for 7 days. Half of them must take part.")
-    buttons = ButtonRow((confirm, Button(Text("Keep our rules"), NO)))
-    return Reply((Heading(rules_name(rules)), Paragraph(question), buttons))
+    buttons = ButtonRow((confirm, Button(Text("Keep our rules"), CANCEL_PATH)))
+    return Reply((Heading(format_charter_title(charter)), Paragraph(question), buttons))
 
 
-def proposed(poll: str, rules: Charter) -> Reply:
+def render_charter_proposed(poll_short_id: str, charter: Charter) -> Reply:
     """Render the confirmation that a poll on a charter has been opened."""
-    decides = Text("{poll} decides about {rules}.", poll=poll, rules=rules_name(rules))
+    decides = Text("{poll} decides about {rules}.", poll=poll_short_id, rules=format_charter_title(charter))
     return Reply((StatusLine(Text("Posted:"), decides),))

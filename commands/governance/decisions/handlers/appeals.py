@@ -16,206 +16,233 @@ from bot.models import audit_chain
 from bot.models.charter_values import AppealStage
 from bot.models.interactions import Reply
 from bot.rendering import phrases
-from commands.governance.decisions.commands import Accept, Answer, Appeal, Challenge, Rule, Sign
-from commands.governance.decisions.handlers.determination import Declared, outcome_facts, read_outcome
-from commands.governance.decisions.handlers.suspension import suspend_actions
+from commands.governance.decisions.commands import (
+    AcceptChallengeResponse,
+    AppealOutcome,
+    ChallengeOutcome,
+    DecideAppeal,
+    RespondToChallenge,
+    SupportAppeal,
+)
+from commands.governance.decisions.handlers.determination import (
+    DeterminedOutcome,
+    make_outcome_facts,
+    parse_outcome,
+)
+from commands.governance.decisions.handlers.suspension import suspend_action_items
 from commands.governance.decisions.lookup import (
     filter_open_appeals,
     find_next_appeal_stage,
-    get_poll,
+    get_decision_poll,
     is_awaiting_acceptance,
     list_current_appeals,
     list_own_appeals,
 )
 from commands.governance.decisions.permissions import (
-    answerers,
-    deciders,
-    may_accept,
-    may_answer,
-    may_appeal,
-    may_challenge,
-    may_rule,
-    may_support,
+    list_challenge_responders,
+    list_neutral_facilitators,
+    require_can_accept_response,
+    require_can_appeal,
+    require_can_challenge,
+    require_can_decide_appeal,
+    require_can_respond_to_challenge,
+    require_can_support_appeal,
 )
-from commands.governance.decisions.rules import ANSWER_WITHIN, Ruling, answer_within, bodies, deadline
+from commands.governance.decisions.rules import (
+    DEFAULT_RESPONSE_PERIOD,
+    AppealRuling,
+    compute_deadline,
+    get_challenge_response_period,
+    list_appeal_stages,
+)
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
 from commands.polls.api.opening import group_rules
 from storage import audit
 from storage.account import delivery_log
 from storage.decisions import appeals, decisions
-from storage.decisions.appeals import AppealStatus, ContestRow
+from storage.decisions.appeals import AppealCaseRow, AppealStatus
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.engine import outbox
 from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def challenge(ctx: CommandContext[UnitOfWork], command: Challenge) -> Reply:
+def challenge_outcome(ctx: CommandContext[UnitOfWork], command: ChallengeOutcome) -> Reply:
     """Record a challenge and notify those who must respond. The outcome remains in force meanwhile."""
     decision, tx = command.decision, ctx.tx
-    may_challenge(ctx, decision)
-    due_at = deadline(ctx.now, answer_within(group_rules.terms_of(tx, get_poll(tx, decision)).ladder))
+    require_can_challenge(ctx, decision)
+    due_at = compute_deadline(
+        ctx.now,
+        get_challenge_response_period(
+            group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).ladder
+        ),
+    )
     seq = audit.log_event(ctx, "decision.challenged", decision, reason=command.reason)
-    _add_contest(ctx, decision, seq, 0, AppealStage(""), due_at)
-    update_appeal_status(ctx, decision, seq)
-    delivery_log.wake_participants(tx, decision.group_id, answerers(tx, decision), ctx.now)
-    return Reply.of(cards.challenged(decision, due_at))
+    _add_case(ctx, decision, seq, 0, AppealStage(""), due_at)
+    update_decision_status(ctx, decision, seq)
+    delivery_log.wake_participants(tx, decision.group_id, list_challenge_responders(tx, decision), ctx.now)
+    return Reply.from_text(cards.format_challenged(decision, due_at))
 
 
-def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
+def respond_to_challenge(ctx: CommandContext[UnitOfWork], command: RespondToChallenge) -> Reply:
     """Respond to all open challenges by maintaining or changing the outcome, and notify the challengers."""
     decision, tx = command.decision, ctx.tx
-    before = Declared(decision.outcome, decision.adopted, decision.won)
-    may_answer(ctx, decision)
-    designation = command.designation.removeprefix(cards.AS_IT_IS) or decision.outcome
+    before = DeterminedOutcome(decision.outcome, decision.adopted, decision.winners)
+    require_can_respond_to_challenge(ctx, decision)
+    designation = command.designation.removeprefix(cards.UNCHANGED_DESIGNATION) or decision.outcome
     after = before
     if designation != decision.outcome or command.means:
-        after = read_outcome(ctx, get_poll(tx, decision), designation, command.means)
-    changed, until = after != before, _appeal_until(ctx, decision)
-    facts = {**outcome_facts(after), "appeal_until": audit_chain.format_timestamp(until) if until else ""}
+        after = parse_outcome(ctx, get_decision_poll(tx, decision), designation, command.means)
+    changed, until = after != before, _find_appeal_deadline(ctx, decision)
+    facts = {
+        **make_outcome_facts(after),
+        "appeal_until": audit_chain.format_timestamp(until) if until else "",
+    }
     rationale = command.text if changed else ""
     seq = audit.log_event(ctx, "decision.answered", decision, facts, answer=command.text, rationale=rationale)
     challenges = filter_open_appeals(list_current_appeals(tx, decision))
     for case in challenges:
-        status = AppealStatus.CHANGED if changed else AppealStatus.KEPT
-        appeals.answer(tx, case.id, status, ctx.membership.number, seq)
-    row = decisions.to_change(tx, decision, seq, ctx.now)
+        status = AppealStatus.CHANGED if changed else AppealStatus.MAINTAINED
+        appeals.record_response(tx, case.id, status, ctx.membership.number, seq)
+    row = decisions.edit_decision(tx, decision, seq, ctx.now)
     row.appeal_until = until
     if changed:
-        row.outcome, row.adopted, row.won = after.outcome, after.adopted, after.won
+        row.outcome, row.adopted, row.winners = after.designation, after.adopted, after.winners
         row.rationale_seq, row.decided_at = seq, ctx.now
-    update_appeal_status(ctx, decision, seq)
+    update_decision_status(ctx, decision, seq)
     if changed:
-        results.announce_again(ctx, get_poll(tx, decision))
+        results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
     delivery_log.wake_participants(tx, decision.group_id, [case.raised_by for case in challenges], ctx.now)
-    outcome = results.get_outcome(tx, get_poll(tx, decision)).word
-    return Reply.of(cards.answered(outcome, [case.name for case in challenges], changed=changed))
+    outcome = results.get_outcome(tx, get_decision_poll(tx, decision)).label
+    return Reply.from_text(
+        cards.format_response_sent(outcome, [case.name for case in challenges], changed=changed)
+    )
 
 
-def accept(ctx: CommandContext[UnitOfWork], command: Accept) -> Reply:
+def accept_challenge_response(ctx: CommandContext[UnitOfWork], command: AcceptChallengeResponse) -> Reply:
     """Settle the caller's challenge by accepting the response to it."""
     decision, tx = command.decision, ctx.tx
-    may_accept(ctx, decision)
+    require_can_accept_response(ctx, decision)
     seq = audit.log_event(ctx, "decision.accepted", decision)
     for case in filter(is_awaiting_acceptance, list_own_appeals(ctx, decision)):
-        appeals.settle(tx, case.id)
-    update_appeal_status(ctx, decision, seq)
-    return Reply.of(Text("Accepted. Thank you."))
+        appeals.settle_case(tx, case.id)
+    update_decision_status(ctx, decision, seq)
+    return Reply.from_text(Text("Accepted. Thank you."))
 
 
-def appeal(ctx: CommandContext[UnitOfWork], command: Appeal) -> Reply:
+def appeal_outcome(ctx: CommandContext[UnitOfWork], command: AppealOutcome) -> Reply:
     """Open an appeal at the next stage.
 
     If the stage requires supporters, the appeal gathers them first and lapses when the appeal period ends.
     """
     decision, tx = command.decision, ctx.tx
-    may_appeal(ctx, decision)
+    require_can_appeal(ctx, decision)
     next_stage = find_next_appeal_stage(tx, decision)
     assert next_stage is not None, "else it would have been refused"
     level, stage = next_stage
     facts = {"to": stage.body} if stage.body else {}
     seq = audit.log_event(ctx, "decision.appealed", decision, facts, reason=command.reason)
     for case in list_own_appeals(ctx, decision):
-        appeals.settle(tx, case.id)
-    due_at = _due_at(ctx, stage) if stage.support == 1 else None
-    _add_contest(ctx, decision, seq, level, stage, due_at)
-    update_appeal_status(ctx, decision, seq)
+        appeals.settle_case(tx, case.id)
+    due_at = _compute_ruling_deadline(ctx, stage) if stage.min_supporters == 1 else None
+    _add_case(ctx, decision, seq, level, stage, due_at)
+    update_decision_status(ctx, decision, seq)
     if due_at is not None:
-        return Reply.of(cards.appealed(stage, due_at, _ask_to_decide(ctx, decision, due_at)))
-    if until := _appeal_until(ctx, decision):
+        return Reply.from_text(cards.format_appealed(stage, due_at, _request_ruling(ctx, decision, due_at)))
+    if until := _find_appeal_deadline(ctx, decision):
         outbox.schedule_job(tx, "decision lapse", decision.key, until)
-    return Reply.of(cards.appealed(stage, None))
+    return Reply.from_text(cards.format_appealed(stage, None))
 
 
-def _ask_to_decide(ctx: CommandContext[UnitOfWork], decision: Decision, due_at: datetime) -> list[str]:
+def _request_ruling(ctx: CommandContext[UnitOfWork], decision: Decision, due_at: datetime) -> list[str]:
     """Notify the neutral facilitators. If there are none, notify the coordinators and return their names."""
-    neutral = deciders(ctx.tx, decision)
+    neutral = list_neutral_facilitators(ctx.tx, decision)
     coordinators = [] if neutral else memberships.list_coordinators(ctx.tx, decision.group_id)
     participants = neutral or [membership.number for membership in coordinators]
     delivery_log.wake_participants(ctx.tx, decision.group_id, participants, ctx.now)
     return [membership.name for membership in coordinators]
 
 
-def sign(ctx: CommandContext[UnitOfWork], command: Sign) -> Reply:
+def support_appeal(ctx: CommandContext[UnitOfWork], command: SupportAppeal) -> Reply:
     """Add the caller's support to an appeal, and request a ruling once it has enough supporters."""
     decision, tx = command.decision, ctx.tx
-    may_support(ctx, decision)
+    require_can_support_appeal(ctx, decision)
     appeal = next(case for case in list_current_appeals(tx, decision) if case.state == AppealStatus.GATHERING)
     seq = audit.log_event(ctx, "decision.signed", decision)
-    appeals.support(tx, appeal.id, ctx.membership.number)
-    count = 1 + len(appeals.supporters(tx, appeal.id))
-    if count >= appeal.needs:
-        stages = bodies(group_rules.terms_of(tx, get_poll(tx, decision)).ladder)
-        due_at = _due_at(ctx, stages[appeal.step - 1])
-        appeals.move(tx, appeal.id, AppealStatus.OPEN, due_at)
+    appeals.add_supporter(tx, appeal.id, ctx.membership.number)
+    count = 1 + len(appeals.list_supporters(tx, appeal.id))
+    if count >= appeal.required_supporters:
+        stages = list_appeal_stages(group_rules.get_poll_policy(tx, get_decision_poll(tx, decision)).ladder)
+        due_at = _compute_ruling_deadline(ctx, stages[appeal.level - 1])
+        appeals.set_case_status(tx, appeal.id, AppealStatus.OPEN, due_at)
         outbox.cancel_jobs(tx, "decision lapse", decision.key)
-        _ask_to_decide(ctx, decision, due_at)
-    update_appeal_status(ctx, decision, seq)
-    return Reply.of(phrases.supporters(count, appeal.needs))
+        _request_ruling(ctx, decision, due_at)
+    update_decision_status(ctx, decision, seq)
+    return Reply.from_text(phrases.format_supporter_count(count, appeal.required_supporters))
 
 
-def rule(ctx: CommandContext[UnitOfWork], command: Rule) -> Reply:
+def decide_appeal(ctx: CommandContext[UnitOfWork], command: DecideAppeal) -> Reply:
     """Record the ruling on the open appeal, which confirms the outcome or sets it aside."""
     decision, tx, ruling = command.decision, ctx.tx, command.disposition
-    may_rule(ctx, decision)
+    require_can_decide_appeal(ctx, decision)
     appeal, until = (
         filter_open_appeals(list_current_appeals(tx, decision))[-1],
-        _appeal_until(ctx, decision),
+        _find_appeal_deadline(ctx, decision),
     )
     facts = {
         "disposition": ruling.value,
         "appeal_until": audit_chain.format_timestamp(until) if until else "",
     }
     seq = audit.log_event(ctx, "decision.ruled", decision, facts, answer=command.text)
-    confirmed = ruling is Ruling.CONFIRMED
-    appeals.answer(tx, appeal.id, AppealStatus(ruling), ctx.membership.number, seq)
-    decisions.to_change(tx, decision, seq, ctx.now).appeal_until = until
-    update_appeal_status(ctx, decision, seq)
+    confirmed = ruling is AppealRuling.CONFIRMED
+    appeals.record_response(tx, appeal.id, AppealStatus(ruling), ctx.membership.number, seq)
+    decisions.edit_decision(tx, decision, seq, ctx.now).appeal_until = until
+    update_decision_status(ctx, decision, seq)
     if not confirmed:
-        results.announce_again(ctx, get_poll(tx, decision))
-    return Reply.of(cards.ruled(appeal.name, confirmed=confirmed))
+        results.announce_changed_outcome(ctx, get_decision_poll(tx, decision))
+    return Reply.from_text(cards.format_appeal_decided(appeal.name, confirmed=confirmed))
 
 
 # Helpers
 
 
-def _appeal_until(ctx: CommandContext[UnitOfWork], decision: Decision) -> datetime | None:
+def _find_appeal_deadline(ctx: CommandContext[UnitOfWork], decision: Decision) -> datetime | None:
     """Return the deadline for appealing against a response or ruling made now, or None if there is none."""
-    period = group_rules.terms_of(ctx.tx, get_poll(ctx.tx, decision)).challenge
-    return deadline(ctx.now, period) if period else None
+    period = group_rules.get_poll_policy(ctx.tx, get_decision_poll(ctx.tx, decision)).challenge
+    return compute_deadline(ctx.now, period) if period else None
 
 
-def _due_at(ctx: CommandContext[UnitOfWork], body: AppealStage) -> datetime:
-    return deadline(ctx.now, body.within or ANSWER_WITHIN)
+def _compute_ruling_deadline(ctx: CommandContext[UnitOfWork], stage: AppealStage) -> datetime:
+    return compute_deadline(ctx.now, stage.time_limit or DEFAULT_RESPONSE_PERIOD)
 
 
-def _add_contest(
+def _add_case(
     ctx: CommandContext[UnitOfWork],
     decision: Decision,
     seq: int,
-    step: int,
-    body: AppealStage,
+    level: int,
+    stage: AppealStage,
     due_at: datetime | None,
 ) -> None:
     """Add a challenge (level 0) or an appeal, and schedule a notice to the caller for its deadline."""
-    row = ContestRow(
+    row = AppealCaseRow(
         group_id=decision.group_id,
         decision_id=decision.id,
-        step=step,
-        body=body.body,
-        state=AppealStatus.OPEN if body.support == 1 else AppealStatus.GATHERING,
+        level=level,
+        body=stage.body,
+        state=AppealStatus.OPEN if stage.min_supporters == 1 else AppealStatus.GATHERING,
         raised_by=ctx.membership.number,
         reason_seq=seq,
-        needs=body.support,
+        required_supporters=stage.min_supporters,
         due_at=due_at,
     )
     ctx.tx.add(row)
-    if due_at is not None and ctx.person.id is not None:
-        delivery_log.wake(ctx.tx, ctx.person.id, due_at)
+    if due_at is not None and ctx.person_id.id is not None:
+        delivery_log.wake_planner(ctx.tx, ctx.person_id.id, due_at)
 
 
-def update_appeal_status(ctx: CommandContext[UnitOfWork], decision: Decision, seq: int) -> None:
+def update_decision_status(ctx: CommandContext[UnitOfWork], decision: Decision, seq: int) -> None:
     """Derive a decision's status from all of its challenges and appeals, and store it.
 
     Different members may be at different stages. Setting a decision aside suspends its action items and
@@ -230,33 +257,35 @@ def update_appeal_status(ctx: CommandContext[UnitOfWork], decision: Decision, se
     if not cases:  # A ruling that sets the outcome aside ends all cases.
         status = DecisionStatus.SET_ASIDE
     elif pending:
-        status = DecisionStatus.APPEALED if any(case.step for case in pending) else DecisionStatus.CHALLENGED
+        status = DecisionStatus.APPEALED if any(case.level for case in pending) else DecisionStatus.CHALLENGED
     else:
-        status = DecisionStatus.ANSWERED if any(map(is_awaiting_acceptance, cases)) else DecisionStatus.STANDS
-    decisions.to_change(ctx.tx, decision, seq, ctx.now).state = status
+        status = (
+            DecisionStatus.ANSWERED if any(map(is_awaiting_acceptance, cases)) else DecisionStatus.IN_FORCE
+        )
+    decisions.edit_decision(ctx.tx, decision, seq, ctx.now).state = status
     if status is DecisionStatus.SET_ASIDE:
-        suspend_actions(ctx, decision)
+        suspend_action_items(ctx, decision)
     outbox.refresh_cards(ctx.tx, "poll card", decision.poll_key)
-    _restore_replaced(ctx, decision)
+    _restore_superseded(ctx, decision)
 
 
-def _restore_replaced(ctx: CommandContext[UnitOfWork], changed: Decision) -> None:
+def _restore_superseded(ctx: CommandContext[UnitOfWork], changed: Decision) -> None:
     """Put earlier decisions back in force if the decision that superseded them is no longer adopted."""
     tx = ctx.tx
     for later in filter(None, (changed, decisions.find_by_number(tx, changed.group_id, changed.number))):
-        earlier = decisions.replaced_by(tx, later.id)
-        if not earlier or results.get_outcome(tx, get_poll(tx, later)).adopted:
+        earlier = decisions.list_superseded_by(tx, later.id)
+        if not earlier or results.get_outcome(tx, get_decision_poll(tx, later)).adopted:
             continue
         for _, (first, *item_decisions) in groupby(earlier, lambda decision: decision.changed_seq):
-            seq = audit.log_event(ctx, "decision.restored", first, {"was": later.short}, by=None)
+            seq = audit.log_event(ctx, "decision.restored", first, {"was": later.short_id}, actor=None)
             for decision in (first, *item_decisions):
                 status = (
                     DecisionStatus.ANSWERED
                     if any(map(is_awaiting_acceptance, list_current_appeals(tx, decision)))
-                    else DecisionStatus.STANDS
+                    else DecisionStatus.IN_FORCE
                 )
-                row = decisions.to_change(tx, decision, seq, ctx.now)
+                row = decisions.edit_decision(tx, decision, seq, ctx.now)
                 row.state, row.replaced_by_id = status, None
             ctx.emit(SuspensionEnded(first.key))
-            results.announce_again(ctx, get_poll(tx, first))
+            results.announce_changed_outcome(ctx, get_decision_poll(tx, first))
             outbox.refresh_cards(tx, "poll card", first.poll_key)

@@ -16,26 +16,30 @@ from bot.framework.context import CommandContext
 from bot.framework.events import ActionItemChanged
 from bot.framework.feature import passes_guard
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
-from bot.i18n import Text, verbatim
+from bot.i18n import Text, verbatim_text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply, Suggestion
 from bot.models.members import Role
 from bot.models.notifications import DAY
 from bot.parse.tokenizer import parse_item_id
-from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB, Status
-from commands.governance.decisions.lookup import get_poll, history_of, whole_of
-from commands.governance.decisions.models import (
-    LABELS,
-    OTHERS,
-    SETTABLE,
-    WHOLE,
-    History,
-    ImplementationStatus,
-    Progress,
-    Said,
+from commands.governance.decisions.commands import REQUEST_PROGRESS_JOB, UpdateImplementationStatus
+from commands.governance.decisions.lookup import (
+    find_parent_decision,
+    get_decision_poll,
+    load_implementation_history,
 )
-from commands.governance.decisions.permissions import may_follow_up
-from commands.governance.decisions.rules import FOLLOW_UP_EVERY
+from commands.governance.decisions.models import (
+    NO_ITEM,
+    REMAINING_ITEMS,
+    SETTABLE_STATUS_LABELS,
+    STATUS_LABELS,
+    ImplementationHistory,
+    ImplementationProgress,
+    ImplementationStatus,
+    StatusAssignments,
+)
+from commands.governance.decisions.permissions import get_implementable_decision
+from commands.governance.decisions.rules import STATUS_UPDATE_INTERVAL
 from commands.governance.decisions.views import implementation as views
 from commands.polls.api.results import item_lists
 from storage import audit
@@ -48,70 +52,79 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def brief(tx: UnitOfWork, decision: Decision, at: datetime) -> Text | None:
+def describe_implementation(tx: UnitOfWork, decision: Decision, now: datetime) -> Text | None:
     """Return a decision's brief implementation status, or None if it is untracked or not in force."""
-    parent = whole_of(tx, decision)
+    parent = find_parent_decision(tx, decision)
     if parent is None or not decision.is_in_force:
         return None
-    return views.brief(_of_part(history_of(tx, parent), decision).progress(at))
+    return views.format_brief_progress(
+        _filter_history(load_implementation_history(tx, parent), decision).compute_progress(now)
+    )
 
 
-def _of_part(history: History, decision: Decision) -> History:
+def _filter_history(history: ImplementationHistory, decision: Decision) -> ImplementationHistory:
     """Restrict a history to one item if the decision is about an item."""
-    if not decision.part:
+    if not decision.item_number:
         return history
     action_items = {
         action_item.number: action_item
-        for action_item in history.actions.values()
-        if action_item.poll == decision.poll
+        for action_item in history.action_items.values()
+        if action_item.poll_short_id == decision.poll_short_id
     }
     events = [
         event
-        for event in history.steps
-        if isinstance(event, implementation.Update) or event.number in action_items
+        for event in history.events
+        if isinstance(event, implementation.StatusUpdate) or event.number in action_items
     ]
-    adopted = [number for number in history.adopted if number == decision.part]
-    return replace(history, adopted=adopted, steps=events, actions=action_items)
+    adopted = [number for number in history.adopted_items if number == decision.item_number]
+    return replace(history, adopted_items=adopted, events=events, action_items=action_items)
 
 
-def shown(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
+def render_implementation(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Block, ...]:
     """Render the implementation section of a decision's details or page. It is empty if untracked."""
-    parent = whole_of(ctx.tx, decision)
+    parent = find_parent_decision(ctx.tx, decision)
     if parent is None:
         return ()
-    history = _of_part(history_of(ctx.tx, parent), decision)
-    progress = history.progress(ctx.now)
-    if not progress.is_followed:
+    history = _filter_history(load_implementation_history(ctx.tx, parent), decision)
+    progress = history.compute_progress(ctx.now)
+    if not progress.is_tracked:
         return ()
-    if not ctx.is_page or decision.part:
-        return (views.summary(history, progress),)
-    return views.page(history, progress, ctx.group.zone)
+    if not ctx.is_page or decision.item_number:
+        return (views.render_progress_summary(history, progress),)
+    return views.render_progress_page(history, progress, ctx.group.timezone)
 
 
-def buttons(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Button, ...]:
+def list_implementation_buttons(ctx: CommandContext[UnitOfWork], decision: Decision) -> tuple[Button, ...]:
     """List the caller's buttons for an adopted decision: "Add action", and "Follow-up" for facilitators."""
     membership = ctx.membership_or_none
     if (
         membership is None
-        or membership.acts_as.rank < Role.MEMBER.rank
-        or not passes_guard(may_follow_up, ctx, decision)
+        or membership.effective_role.rank < Role.MEMBER.rank
+        or not passes_guard(get_implementable_decision, ctx, decision)
     ):
         return ()
-    is_facilitator = membership.acts_as.rank >= Role.FACILITATOR.rank
-    return *((views.follow_up(decision),) if is_facilitator else ()), views.add_action(decision)
+    is_facilitator = membership.effective_role.rank >= Role.FACILITATOR.rank
+    return *((views.make_status_button(decision),) if is_facilitator else ()), views.make_add_action_button(
+        decision
+    )
 
 
 # Status updates
 
 
-def status(ctx: CommandContext[UnitOfWork], command: Status) -> Reply:
+def update_implementation_status(
+    ctx: CommandContext[UnitOfWork], command: UpdateImplementationStatus
+) -> Reply:
     """Record a facilitator's status update for a decision or some of its items, and offer to undo it."""
-    parent = may_follow_up(ctx, command.decision)
-    history = history_of(ctx.tx, parent)
+    parent = get_implementable_decision(ctx, command.decision)
+    history = load_implementation_history(ctx.tx, parent)
     assignments, note = command.state, command.note
-    before = history.progress(ctx.now)
-    statuses = _states_by_part(command.decision, history, before, assignments)
-    if ImplementationStatus.STOPPED in statuses.values() and get_poll(ctx.tx, parent).people:
+    before = history.compute_progress(ctx.now)
+    statuses = _resolve_assignments(command.decision, history, before, assignments)
+    if (
+        ImplementationStatus.DISCONTINUED in statuses.values()
+        and get_decision_poll(ctx.tx, parent).participant_numbers
+    ):
         raise CommandError(
             Text("The members decided this about an office. Only an election or a recall changes it.")
         )
@@ -119,23 +132,33 @@ def status(ctx: CommandContext[UnitOfWork], command: Status) -> Reply:
     # After a day, repeating an open status is a valid update.
     if statuses and (is_recent or not before.is_open):
         reported = {
-            number: (item.state, item.note)
-            for number, item in before.parts.items()
+            number: (item.status, item.note)
+            for number, item in before.items.items()
             if not (
-                item.may_be_done or (item.actions and item.state is ImplementationStatus.UNDER_WAY)
+                item.needs_confirmation
+                or (item.action_items and item.status is ImplementationStatus.IN_PROGRESS)
             )  # These statuses come from action items, so a facilitator may confirm them.
         }
         require_change(reported, reported | {number: (status, note) for number, status in statuses.items()})
-    seq = _write(ctx, parent, statuses, note)
-    previous = {number: before.parts[number].state for number in statuses}
-    undo = make_undo_buttons(ctx, Status, decision=parent.key, seq=seq, was=previous) if statuses else ()
-    progress = _plan(ctx, parent)
-    button_row = ButtonRow((*undo, *buttons(ctx, parent)))
-    return Reply((*views.saved(parent, history, progress, note, is_new=bool(statuses)), button_row))
+    seq = _log_status_update(ctx, parent, statuses, note)
+    previous = {number: before.items[number].status for number in statuses}
+    undo = (
+        make_undo_buttons(ctx, UpdateImplementationStatus, decision=parent.key, seq=seq, was=previous)
+        if statuses
+        else ()
+    )
+    progress = _schedule_status_request(ctx, parent)
+    button_row = ButtonRow((*undo, *list_implementation_buttons(ctx, parent)))
+    return Reply(
+        (*views.render_status_saved(parent, history, progress, note, is_new=bool(statuses)), button_row)
+    )
 
 
-def _states_by_part(
-    decision: Decision, history: History, before: Progress, said: Said
+def _resolve_assignments(
+    decision: Decision,
+    history: ImplementationHistory,
+    before: ImplementationProgress,
+    assignments: StatusAssignments,
 ) -> dict[str, ImplementationStatus]:
     """Return the new status of each affected item, by item number.
 
@@ -145,143 +168,161 @@ def _states_by_part(
         CommandError: An item is unknown, was not adopted, or is named twice.
     """
     statuses: dict[str, ImplementationStatus] = {}
-    known_numbers = [decision.part] if decision.part else [*history.titles]
-    for status, raw_numbers in (assignment for assignment in said if assignment[1] not in ("", OTHERS)):
+    known_numbers = [decision.item_number] if decision.item_number else [*history.item_titles]
+    for status, raw_numbers in (
+        assignment for assignment in assignments if assignment[1] not in ("", REMAINING_ITEMS)
+    ):
         try:
-            numbers = item_lists.read_numbers(raw_numbers, known_numbers)
-        except item_lists.UnknownPart as unknown:
+            numbers = item_lists.parse_item_numbers(raw_numbers, known_numbers)
+        except item_lists.UnknownItemError as unknown:
             raise invalid_argument(
                 "state", Text("There is no part {part} here.", part=unknown.args[0])
             ) from None
-        adopted = [number for number in numbers if number in before.parts]
+        adopted = [number for number in numbers if number in before.items]
         if not adopted:
             raise invalid_argument("state", Text("Part {part} was not adopted.", part=numbers[0]))
         if duplicates := [number for number in adopted if number in statuses]:
             raise invalid_argument("state", Text("You name part {part} twice.", part=duplicates[0]))
         statuses |= dict.fromkeys(adopted, status)
-    for status, _ in (assignment for assignment in said if assignment[1] in ("", OTHERS)):
+    for status, _ in (assignment for assignment in assignments if assignment[1] in ("", REMAINING_ITEMS)):
         others = [
-            number for number, item in before.parts.items() if item.state.is_open and number not in statuses
+            number for number, item in before.items.items() if item.status.is_open and number not in statuses
         ]
-        if decision.part:
-            others = [decision.part]
-        statuses = dict.fromkeys(others or ([] if statuses else before.parts), status) | statuses
+        if decision.item_number:
+            others = [decision.item_number]
+        statuses = dict.fromkeys(others or ([] if statuses else before.items), status) | statuses
     return statuses
 
 
-def _write(
-    ctx: CommandContext[UnitOfWork], whole: Decision, states: Mapping[str, ImplementationStatus], note: str
+def _log_status_update(
+    ctx: CommandContext[UnitOfWork], parent: Decision, statuses: Mapping[str, ImplementationStatus], note: str
 ) -> int:
     by_status = {
-        status.value: [number for number in states if states[number] is status]
+        status.value: [number for number in statuses if statuses[number] is status]
         for status in ImplementationStatus
     }
     facts: dict[str, AuditValue] = {}
-    if WHOLE in states:
-        facts["state"] = states[WHOLE].value
-    elif states:
+    if NO_ITEM in statuses:
+        facts["state"] = statuses[NO_ITEM].value
+    elif statuses:
         facts["parts"] = {status: list(numbers) for status, numbers in by_status.items() if numbers}
-    return audit.log_event(ctx, implementation.UPDATED, whole, facts, note=note)
+    return audit.log_event(ctx, implementation.STATUS_UPDATE_KIND, parent, facts, note=note)
 
 
-def take_back(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def undo_status_update(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Restore the statuses from before an update, unless the decision or its progress has since changed."""
-    parent = decisions.by_key(ctx.tx, before["decision"])
+    parent = decisions.find_by_key(ctx.tx, undo_data["decision"])
     assert parent is not None, "a decision is never deleted"
-    history = history_of(ctx.tx, parent)
-    if not parent.is_in_force or history.steps[-1].seq != before["seq"]:
+    history = load_implementation_history(ctx.tx, parent)
+    if not parent.is_in_force or history.events[-1].seq != undo_data["seq"]:
         raise undo_conflict_error()
-    _write(
-        ctx, parent, {number: ImplementationStatus(status) for number, status in before["was"].items()}, ""
+    _log_status_update(
+        ctx, parent, {number: ImplementationStatus(status) for number, status in undo_data["was"].items()}, ""
     )
-    return Reply((views.summary(history, _plan(ctx, parent)), ButtonRow(buttons(ctx, parent))))
+    return Reply(
+        (
+            views.render_progress_summary(history, _schedule_status_request(ctx, parent)),
+            ButtonRow(list_implementation_buttons(ctx, parent)),
+        )
+    )
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_status_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Adapt the status form: a menu for a single decision, or a field per status for a multipart one.
 
     In a multipart decision's fields, users enter only the items that have changed.
     """
-    decision: Decision | None = known.get("decision")
+    decision: Decision | None = arguments.get("decision")
     status_field = next((field for field in form.fields if field.name == "state"), None)
     if decision is None or status_field is None:
         return form
-    history = history_of(ctx.tx, may_follow_up(ctx, decision))
-    form = replace(form, kept=tuple({**dict(form.kept), "decision": decision.short}.items()))
+    history = load_implementation_history(ctx.tx, get_implementable_decision(ctx, decision))
+    form = replace(
+        form, draft_values=tuple({**dict(form.draft_values), "decision": decision.short_id}.items())
+    )
     note_fields = tuple(field for field in form.fields if field.name == "note")
-    if decision.part or not history.titles:
-        choices = tuple(Suggestion(status.value, label) for status, label in SETTABLE.items())
-        value = next((status.value for status, _ in known.get("state", ())), "")
-        menu = replace(status_field, input=FieldType.MENU, choices=choices, value=value, hint=None)
-        return replace(form, question=verbatim(decision.question), fields=(menu, *note_fields))
-    progress = history.progress(ctx.now)
+    if decision.item_number or not history.item_titles:
+        choices = tuple(Suggestion(status.value, label) for status, label in SETTABLE_STATUS_LABELS.items())
+        value = next((status.value for status, _ in arguments.get("state", ())), "")
+        menu = replace(status_field, field_type=FieldType.SELECT, choices=choices, value=value, hint=None)
+        return replace(form, subtitle=verbatim_text(decision.question), fields=(menu, *note_fields))
+    progress = history.compute_progress(ctx.now)
     entered = dict(assignment.strip().partition("=")[::2] for assignment in status_field.value.split("|"))
     fields = (
         FormField(
             f"state {status}=",
-            LABELS[status],
+            STATUS_LABELS[status],
             value=entered.get(status, ""),
-            hint=views.hint(history, progress, status),
-            fault=None if index else status_field.fault,
-            most=400,
+            hint=views.format_status_hint(history, progress, status),
+            error=None if index else status_field.error,
+            max_length=400,
         )
         for index, status in enumerate(
             (
-                ImplementationStatus.DONE,
-                ImplementationStatus.UNDER_WAY,
-                ImplementationStatus.PASSED_ON,
-                ImplementationStatus.STOPPED,
+                ImplementationStatus.IMPLEMENTED,
+                ImplementationStatus.IN_PROGRESS,
+                ImplementationStatus.REFERRED,
+                ImplementationStatus.DISCONTINUED,
             )
         )
     )
-    return replace(form, question=verbatim(decision.question), fields=(*fields, *note_fields), faults=())
+    return replace(
+        form, subtitle=verbatim_text(decision.question), fields=(*fields, *note_fields), field_errors=()
+    )
 
 
 # Requests for status updates
 
 
-def action_changed(ctx: CommandContext[UnitOfWork], event: ActionItemChanged) -> None:
+def handle_action_item_changed(ctx: CommandContext[UnitOfWork], event: ActionItemChanged) -> None:
     """Reschedule status requests and check for webhook events after a decision's action item changes."""
-    parent = decisions.of_poll_number(ctx.tx, event.group_id, parse_item_id(event.poll, "p")[0])
+    parent = decisions.find_by_poll_number(ctx.tx, event.group_id, parse_item_id(event.poll, "p")[0])
     if parent is not None:
-        _plan(ctx, parent, is_answered=False)
-        webhooks.compare_soon(ctx.tx, parent.group_id, parent.short, ctx.now)
+        _schedule_status_request(ctx, parent, is_answered=False)
+        webhooks.schedule_comparison(ctx.tx, parent.group_id, parent.short_id, ctx.now)
 
 
-def needs_follow_up(whole: Decision, history: History, now: Progress) -> bool:
+def needs_follow_up(
+    parent: Decision, history: ImplementationHistory, progress: ImplementationProgress
+) -> bool:
     """Return whether facilitators should be asked for status updates on a decision.
 
     A decision without items may need no work, so it qualifies only once it is tracked.
     """
-    return whole.is_in_force and now.is_open and (bool(history.titles) or now.is_followed)
+    return parent.is_in_force and progress.is_open and (bool(history.item_titles) or progress.is_tracked)
 
 
-def _plan(ctx: CommandContext[UnitOfWork], whole: Decision, *, is_answered: bool = True) -> Progress:
+def _schedule_status_request(
+    ctx: CommandContext[UnitOfWork], parent: Decision, *, is_answered: bool = True
+) -> ImplementationProgress:
     """Schedule the next status request, and return the current progress.
 
     Facilitators are asked at once if an item's last action item is complete, and otherwise a quarter after
     the last update.
     """
     ctx.tx.write_deferred()  # The history must include the audit entry that was just added.
-    history = history_of(ctx.tx, whole)
-    progress = history.progress(ctx.now)
-    due_at = (progress.updated_at or whole.decided_at) + FOLLOW_UP_EVERY
-    outbox.cancel_jobs(ctx.tx, REQUEST_PROGRESS_JOB, whole.key)
-    if not needs_follow_up(whole, history, progress):
-        implementation.ask(ctx.tx, whole.id, None)
+    history = load_implementation_history(ctx.tx, parent)
+    progress = history.compute_progress(ctx.now)
+    due_at = (progress.updated_at or parent.decided_at) + STATUS_UPDATE_INTERVAL
+    outbox.cancel_jobs(ctx.tx, REQUEST_PROGRESS_JOB, parent.key)
+    if not needs_follow_up(parent, history, progress):
+        implementation.request_status_update(ctx.tx, parent.id, None)
         return progress
-    if any(item.may_be_done for item in progress.parts.values()):
-        ask_for_progress(ctx, whole, again=False)
+    if any(item.needs_confirmation for item in progress.items.values()):
+        request_status_update(ctx, parent, repeat=False)
     elif is_answered or due_at > ctx.now:
-        implementation.ask(ctx.tx, whole.id, None)
+        implementation.request_status_update(ctx.tx, parent.id, None)
     outbox.schedule_job(
-        ctx.tx, REQUEST_PROGRESS_JOB, whole.key, due_at if due_at > ctx.now else ctx.now + FOLLOW_UP_EVERY
+        ctx.tx,
+        REQUEST_PROGRESS_JOB,
+        parent.key,
+        due_at if due_at > ctx.now else ctx.now + STATUS_UPDATE_INTERVAL,
     )
     return progress
 
 
-def ask_for_progress(ctx: CommandContext[UnitOfWork], whole: Decision, *, again: bool) -> None:
+def request_status_update(ctx: CommandContext[UnitOfWork], parent: Decision, *, repeat: bool) -> None:
     """Ask all facilitators for a status update. With `repeat`, notify those who were asked before too."""
-    implementation.ask(ctx.tx, whole.id, ctx.now)
-    for membership in memberships.list_facilitators(ctx.tx, whole.group_id):
-        delivery_log.wake(ctx.tx, membership.person_id, ctx.now, repeat=whole.key if again else "")
+    implementation.request_status_update(ctx.tx, parent.id, ctx.now)
+    for membership in memberships.list_facilitators(ctx.tx, parent.group_id):
+        delivery_log.wake_planner(ctx.tx, membership.person_id, ctx.now, repeat=parent.key if repeat else "")

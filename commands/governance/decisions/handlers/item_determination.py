@@ -14,17 +14,21 @@ from bot.framework.context import CommandContext
 from bot.framework.form_limits import MAX_FIELDS
 from bot.frozen import frozen
 from bot.i18n import Text, join_and
-from bot.i18n.catalog import translate
+from bot.i18n.catalog import translate_text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.rendering.phrases import join_lines, list_with_overflow
 from commands.governance.decisions import permissions
-from commands.governance.decisions.commands import Determine
+from commands.governance.decisions.commands import DetermineOutcome
 from commands.governance.decisions.handlers import determination
-from commands.governance.decisions.handlers.determination import Declared, outcome_facts, read_outcome
-from commands.governance.decisions.lookup import known_outcomes
-from commands.governance.decisions.rules import deadline, find_outcome
+from commands.governance.decisions.handlers.determination import (
+    DeterminedOutcome,
+    make_outcome_facts,
+    parse_outcome,
+)
+from commands.governance.decisions.lookup import list_designations
+from commands.governance.decisions.rules import compute_deadline, find_designation
 from commands.governance.decisions.views import cards
 from commands.polls.api import results
 from commands.polls.api.opening import group_rules
@@ -37,88 +41,95 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MOST_NAMED: Final = 15
+MAX_HINT_NUMBERS: Final = 15
 """Maximum number of item numbers in a hint, which is limited to 100 characters."""
-OTHERS: Final = Text("others")
+REMAINING_ITEMS_KEYWORD: Final = Text("others")
 """The keyword for all items that are not named explicitly."""
 
 
 @frozen
-class Named:
+class OutcomeAssignment:
     """An outcome and the items that it applies to."""
 
-    declared: Declared
-    parts: tuple[Poll, ...]
+    outcome: DeterminedOutcome
+    items: tuple[Poll, ...]
 
 
-def declare(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
+def determine_outcome(ctx: CommandContext[UnitOfWork], command: DetermineOutcome) -> Reply:
     """Determine the outcome of a poll, or of all pending items if it is a multipart poll."""
-    return _declare_parts(ctx, command) if command.poll.parts else determination.declare(ctx, command)
+    return (
+        _determine_item_outcomes(ctx, command)
+        if command.poll.item_count
+        else determination.determine_single_outcome(ctx, command)
+    )
 
 
-def _declare_parts(ctx: CommandContext[UnitOfWork], command: Determine) -> Reply:
+def _determine_item_outcomes(ctx: CommandContext[UnitOfWork], command: DetermineOutcome) -> Reply:
     parent, tx = command.poll, ctx.tx
     permissions.require_can_determine(ctx, parent)
-    pending = _waiting(tx, parent)
-    assignments = _read(ctx, parent, pending, command.designation, command.means)
-    challenge_period = group_rules.terms_of(tx, parent).challenge
-    until = deadline(ctx.now, challenge_period) if challenge_period else None
-    number = determination.number_of(tx, parent)
+    pending = _list_pending_items(tx, parent)
+    assignments = _parse_assignments(ctx, parent, pending, command.designation, command.means)
+    challenge_period = group_rules.get_poll_policy(tx, parent).challenge
+    until = compute_deadline(ctx.now, challenge_period) if challenge_period else None
+    number = determination.allocate_decision_number(tx, parent)
     facts: dict[str, AuditValue] = {
-        "poll": parent.short,
+        "poll": parent.short_id,
         "outcomes": [
-            {**outcome_facts(assignment.declared), "parts": [item.part for item in assignment.parts]}
+            {
+                **make_outcome_facts(assignment.outcome),
+                "parts": [item.item_number for item in assignment.items],
+            }
             for assignment in assignments
         ],
     }
     if until:
         facts["challenge_until"] = audit_chain.format_timestamp(until)
-    entity = audit.NewEntity(parent.group_id, f"D-{number}")
+    entity = audit.AuditSubject(parent.group_id, f"D-{number}")
     seq = audit.log_event(ctx, "decision.determined", entity, facts, rationale=command.rationale)
     for assignment in assignments:
-        determination.store(ctx, assignment.parts, number, seq, assignment.declared, until)
-    determination.settle_whole(ctx, parent, seq, until, has_reasons=True)
+        determination.store_determination(ctx, assignment.items, number, seq, assignment.outcome, until)
+    determination.complete_multipart_decision(ctx, parent, seq, until, has_rationale=True)
     outbox.refresh_cards(tx, "poll card", parent.key)
     outcome = results.get_outcome(tx, parent)
-    saved = cards.declared(parent, outcome.word, until)
-    return Reply.of(join_lines(saved, outcome.levels) if outcome.levels else saved)
+    saved = cards.format_determined(parent, outcome.label, until)
+    return Reply.from_text(join_lines(saved, outcome.consensus_levels) if outcome.consensus_levels else saved)
 
 
-def _waiting(tx: UnitOfWork, whole: Poll) -> list[Poll]:
-    decided_ids = {decision.poll_id for decision in decisions.of_parts(tx, whole.id)}
+def _list_pending_items(tx: UnitOfWork, parent: Poll) -> list[Poll]:
+    decided_ids = {decision.poll_id for decision in decisions.list_for_items(tx, parent.id)}
     return [
         item
-        for item in polls.list_items(tx, whole.id)
+        for item in polls.list_items(tx, parent.id)
         if item.state == "closed" and item.id not in decided_ids
     ]
 
 
-def _read(
-    ctx: CommandContext[UnitOfWork], whole: Poll, waiting: Sequence[Poll], typed: str, means: str
-) -> Sequence[Named]:
+def _parse_assignments(
+    ctx: CommandContext[UnitOfWork], parent: Poll, pending: Sequence[Poll], raw: str, raw_meaning: str
+) -> Sequence[OutcomeAssignment]:
     """Group the pending items by the outcome that the input gives them.
 
     Raises:
         CommandError: An item has no outcome or two, or its votes contradict the outcome.
     """
-    designations, by_number = known_outcomes(ctx.tx, whole), {item.part: item for item in waiting}
+    designations, by_number = list_designations(ctx.tx, parent), {item.item_number: item for item in pending}
     chosen: dict[str, str] = {}
     default = ""
-    for clause in filter(None, map(str.strip, typed.split("|"))):
+    for clause in filter(None, map(str.strip, raw.split("|"))):
         name, _, raw_numbers = (text.strip() for text in clause.partition("="))
-        outcome = find_outcome(name, designations)
+        outcome = find_designation(name, designations)
         if outcome is None:
-            choices = join_and(*map(results.outcome_name, designations))
+            choices = join_and(*map(results.format_consensus_level, designations))
             raise invalid_argument(
                 "designation",
                 Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=name, there=choices),
             )
-        if item_lists.means_others(raw_numbers):
+        if item_lists.is_remaining_items(raw_numbers):
             default = outcome
             continue
         try:
-            numbers = item_lists.read_numbers(raw_numbers, [*by_number])
-        except item_lists.UnknownPart as unknown:
+            numbers = item_lists.parse_item_numbers(raw_numbers, [*by_number])
+        except item_lists.UnknownItemError as unknown:
             raise invalid_argument(
                 "designation", Text("Part {part} waits for no outcome.", part=unknown.args[0])
             ) from None
@@ -126,57 +137,66 @@ def _read(
             raise invalid_argument("designation", Text("You name part {part} twice.", part=duplicates[0]))
         chosen |= dict.fromkeys(numbers, outcome)
     if missing := [number for number in by_number if number not in chosen and not default]:
-        items = join_and(*item_lists.write_numbers(missing, [*by_number]))
+        items = join_and(*item_lists.format_item_ranges(missing, [*by_number]))
         raise invalid_argument("designation", Text("These have no outcome yet: {parts}.", parts=items))
-    by_outcome: dict[Declared, list[Poll]] = {}
+    by_outcome: dict[DeterminedOutcome, list[Poll]] = {}
     for number, item in by_number.items():
-        declared = read_outcome(ctx, item, chosen.get(number, default), means)
+        declared = parse_outcome(ctx, item, chosen.get(number, default), raw_meaning)
         by_outcome.setdefault(declared, []).append(item)
-    ordered = sorted(by_outcome.items(), key=lambda pair: designations.index(pair[0].outcome))
-    return [Named(declared, tuple(items)) for declared, items in ordered]
+    ordered = sorted(by_outcome.items(), key=lambda pair: designations.index(pair[0].designation))
+    return [OutcomeAssignment(declared, tuple(items)) for declared, items in ordered]
 
 
 # Form
 
 
-def window(ctx: CommandContext[UnitOfWork], whole: Poll, form: Form) -> Form:
+def make_multipart_form(ctx: CommandContext[UnitOfWork], parent: Poll, form: Form) -> Form:
     """Give the determination form a field per designation: up to four in a chat, and all on the web."""
-    designations, pending = known_outcomes(ctx.tx, whole), _waiting(ctx.tx, whole)
+    designations, pending = list_designations(ctx.tx, parent), _list_pending_items(ctx.tx, parent)
     on_page = ctx.tx.capabilities.get(ctx.account).has_pages
-    entered = _typed(
+    entered = _split_by_designation(
         next((field.value for field in form.fields if field.name == "designation"), ""), designations
     )
-    error = next((field.fault for field in form.fields if field.name == "designation"), None)
-    blocked = objections.summarize_objections(ctx.tx, whole.id).parts
-    numbers = [item.part for item in pending]
-    named = item_lists.write_numbers([number for number in numbers if number in blocked], numbers)
+    error = next((field.error for field in form.fields if field.name == "designation"), None)
+    blocked = objections.summarize_objections(ctx.tx, parent.id).blocked_items
+    numbers = [item.item_number for item in pending]
+    named = item_lists.format_item_ranges([number for number in numbers if number in blocked], numbers)
     hints: list[Text | None] = [Text("Filled in: all others."), Text("Numbers, such as 2, 5, 12 to 15.")]
     if named:
-        hints.append(Text("Objections: {parts}.", parts=list_with_overflow(named, MOST_NAMED)))
+        hints.append(Text("Objections: {parts}.", parts=list_with_overflow(named, MAX_HINT_NUMBERS)))
     hints += [None] * len(designations)
     fields = [
         FormField(
             f"designation {outcome}=",
-            results.outcome_name(outcome),
+            results.format_consensus_level(outcome),
             FieldType.TEXT,
             value=entered.get(
-                outcome, "" if entered or index else translate(OTHERS.source, ctx.locale.language)
+                outcome,
+                ""
+                if entered or index
+                else translate_text(REMAINING_ITEMS_KEYWORD.source, ctx.locale.language),
             ),
             hint=hints[index],
-            fault=error if not index else None,
-            most=500,
+            error=error if not index else None,
+            max_length=500,
         )
         for index, outcome in enumerate(designations if on_page else designations[: MAX_FIELDS - 1])
     ]
     rationale_fields = tuple(field for field in form.fields if field.name == "rationale")
     title = Text("Declare {n} outcomes", n=len(pending))
     return replace(
-        form, title=title, fields=(*fields, *rationale_fields), submit=Text("Declare outcomes"), faults=()
+        form,
+        title=title,
+        fields=(*fields, *rationale_fields),
+        submit_label=Text("Declare outcomes"),
+        field_errors=(),
     )
 
 
-def _typed(typed: str, known: Sequence[str]) -> Mapping[str, str]:
-    clauses = (clause.partition("=") for clause in typed.split("|") if "=" in clause)
+def _split_by_designation(raw: str, designations: Sequence[str]) -> Mapping[str, str]:
+    clauses = (clause.partition("=") for clause in raw.split("|") if "=" in clause)
     return {
-        outcome: numbers.strip() for name, _, numbers in clauses if (outcome := find_outcome(name, known))
+        outcome: numbers.strip()
+        for name, _, numbers in clauses
+        if (outcome := find_designation(name, designations))
     }

@@ -11,8 +11,8 @@ from bot.framework.context import CommandContext
 from bot.framework.events import SuspensionEnded
 from bot.i18n import Plural
 from bot.models.interactions import Reply
-from commands.governance.decisions.commands import ActionChoice, ReviewActions
-from commands.governance.decisions.permissions import require_suspended
+from commands.governance.decisions.commands import ReviewSuspendedItems, SuspendedItemChoice
+from commands.governance.decisions.permissions import require_suspended_items
 from storage import action_items, audit
 from storage.account import delivery_log
 from storage.decisions.decisions import Decision
@@ -21,29 +21,32 @@ from storage.members import memberships
 from storage.session import UnitOfWork
 
 
-def suspend_actions(
-    ctx: CommandContext[UnitOfWork], decision: Decision, parts: Iterable[Decision] = ()
+def suspend_action_items(
+    ctx: CommandContext[UnitOfWork], decision: Decision, item_decisions: Iterable[Decision] = ()
 ) -> None:
     """Suspend the open action items of a decision and the given items, and notify the facilitators."""
     tx, group_id = ctx.tx, decision.group_id
     if sum(
-        action_items.suspend(tx, group_id, affected.poll, decision.key) for affected in (decision, *parts)
+        action_items.suspend_for_poll(tx, group_id, affected.poll_short_id, decision.key)
+        for affected in (decision, *item_decisions)
     ):
-        pinned_card.refresh(tx, group_id)
+        pinned_card.refresh_pinned_card(tx, group_id)
         for membership in memberships.list_facilitators(tx, group_id):
-            delivery_log.wake(tx, membership.person_id, ctx.now)
+            delivery_log.wake_planner(tx, membership.person_id, ctx.now)
 
 
-def review_actions(ctx: CommandContext[UnitOfWork], command: ReviewActions) -> Reply:
+def review_suspended_items(ctx: CommandContext[UnitOfWork], command: ReviewSuspendedItems) -> Reply:
     """Cancel all suspended action items of a decision, or keep them as ordinary action items."""
-    decision, cancel = command.decision, command.choice is ActionChoice.CANCEL
-    require_suspended(ctx, decision)
+    decision, cancel = command.decision, command.choice is SuspendedItemChoice.CANCEL
+    require_suspended_items(ctx, decision)
     count = len(action_items.list_suspended(ctx.tx, decision.group_id, decision.key))
     ctx.emit(SuspensionEnded(decision.key, cancel))
     if cancel:
-        return Reply.of(Plural("{n} action item is cancelled.", "{n} action items are cancelled.", n=count))
+        return Reply.from_text(
+            Plural("{n} action item is cancelled.", "{n} action items are cancelled.", n=count)
+        )
     audit.log_event(ctx, "decision.actions-kept", decision)
-    return Reply.of(
+    return Reply.from_text(
         Plural(
             "{n} action item is kept, with its reminders.",
             "{n} action items are kept, with their reminders.",

@@ -7,84 +7,107 @@ from dataclasses import replace
 from datetime import datetime
 
 from bot.blocks import Block, Button, ButtonRow, Heading, ListItem, Paragraph
-from bot.framework.buttons import search
+from bot.framework.buttons import render_search_field
 from bot.framework.context import CommandContext
-from bot.i18n import Code, LazyText, ShortDay, Text, verbatim
+from bot.i18n import Code, LazyText, ShortDay, Text, verbatim_text
 from bot.models.interactions import Reply
 from commands.governance.decisions.handlers import implementation
-from commands.governance.decisions.lookup import get_poll
+from commands.governance.decisions.lookup import get_decision_poll
 from commands.polls.api import results
 from commands.polls.api.results import PollOutcome
-from storage.db.normalize import has_words
+from storage.db.normalize import contains_words
 from storage.decisions.decisions import Decision
 from storage.groups import groups
 from storage.polls import closed
-from storage.polls.closed import Over
+from storage.polls.closed import EndedPoll
 from storage.session import UnitOfWork
 
-NEWEST = 5
+GROUP_PAGE_LIMIT = 5
 """Number of decisions on the group's page."""
-SEARCHED = 1000
+MAX_SEARCHED = 1000
 """Maximum number of decisions that a search covers, and likewise of polls without a decision."""
 
 
-def shown(ctx: CommandContext[UnitOfWork], decision: Decision) -> Reply:
+def show_decision_page(ctx: CommandContext[UnitOfWork], decision: Decision) -> Reply:
     """Show the page of a decision's poll, headed by the facts of the decision."""
-    poll = get_poll(ctx.tx, decision)
-    (list_item,) = entries(ctx, [closed.of(ctx.tx, poll.id)])
-    return results.page_of(ctx, poll, tuple(_facts(decision)), replace(list_item, kind=Text("Decision")))
+    poll = get_decision_poll(ctx.tx, decision)
+    (list_item,) = make_decision_list_items(ctx, [closed.get_ended_poll(ctx.tx, poll.id)])
+    return results.render_poll_page(
+        ctx, poll, tuple(_list_facts(decision)), replace(list_item, type_label=Text("Decision"))
+    )
 
 
-def _facts(decision: Decision) -> Iterable[tuple[LazyText, LazyText]]:
+def _list_facts(decision: Decision) -> Iterable[tuple[LazyText, LazyText]]:
     if decision.review_at is not None:
         yield Text("Looked at again"), Text("{day}", day=ShortDay(decision.review_at))
-    yield Text("Decided by"), Text("{poll}", poll=Code(decision.poll))
+    yield Text("Decided by"), Text("{poll}", poll=Code(decision.poll_short_id))
 
 
-def entry(ctx: CommandContext[UnitOfWork], row: Over, outcome: PollOutcome) -> ListItem:
+def make_decision_list_item(
+    ctx: CommandContext[UnitOfWork], row: EndedPoll, outcome: PollOutcome
+) -> ListItem:
     """Return the list entry for an ended poll, with its outcome and implementation status."""
     poll = row.poll
-    ended_at = _ended(row)
-    status = implementation.brief(ctx.tx, row.decision, ctx.now) if row.decision else None
-    text = Text("{word} {text}", word=outcome.line.line, text=status) if status else outcome.line.line
-    return ListItem(outcome.decision or poll.short, verbatim(poll.question), text, ended_at)
+    ended_at = _get_end_time(row)
+    status = implementation.describe_implementation(ctx.tx, row.decision, ctx.now) if row.decision else None
+    text = (
+        Text("{word} {text}", word=outcome.status_line.line, text=status)
+        if status
+        else outcome.status_line.line
+    )
+    return ListItem(outcome.decision_short_id or poll.short_id, verbatim_text(poll.question), text, ended_at)
 
 
-def entries(ctx: CommandContext[UnitOfWork], rows: Iterable[Over]) -> Iterator[ListItem]:
+def make_decision_list_items(
+    ctx: CommandContext[UnitOfWork], rows: Iterable[EndedPoll]
+) -> Iterator[ListItem]:
     """Yield a list entry for each ended poll, with the outcome that the caller may see."""
-    return (entry(ctx, row, results.get_outcome(ctx.tx, row, public=ctx.is_outside)) for row in rows)
+    return (
+        make_decision_list_item(ctx, row, results.get_outcome(ctx.tx, row, public=ctx.is_outsider))
+        for row in rows
+    )
 
 
-def latest(
-    ctx: CommandContext[UnitOfWork], decided: Sequence[Over], most: int, search: str = ""
-) -> list[Over]:
+def merge_undecided_polls(
+    ctx: CommandContext[UnitOfWork], decided: Sequence[EndedPoll], limit: int, search: str = ""
+) -> list[EndedPoll]:
     """Merge polls that ended without a decision into `decided`, and return the newest `limit` of them.
 
     This keeps every poll that was once open discoverable. `search` holds normalised words that an undecided
     poll's id or question must contain.
     """
-    after = ctx.begins if len(decided) < most else max(ctx.begins, min(map(_ended, decided)))
-    undecided = closed.undecided(ctx.tx, ctx.group.id, ctx.begins, after, SEARCHED if search else most)
-    matches = (row for row in undecided if has_words(f"{row.poll.short} {row.poll.question}", search))
-    return sorted((*decided, *matches), key=_ended, reverse=True)[:most]
+    after = (
+        ctx.visible_since
+        if len(decided) < limit
+        else max(ctx.visible_since, min(map(_get_end_time, decided)))
+    )
+    undecided = closed.list_undecided(
+        ctx.tx, ctx.group.id, ctx.visible_since, after, MAX_SEARCHED if search else limit
+    )
+    matches = (row for row in undecided if contains_words(f"{row.poll.short_id} {row.poll.question}", search))
+    return sorted((*decided, *matches), key=_get_end_time, reverse=True)[:limit]
 
 
-def _ended(row: Over) -> datetime:
+def _get_end_time(row: EndedPoll) -> datetime:
     return row.decision.decided_at if row.decision else row.poll.ended_at or row.poll.closes_at
 
 
-def newest(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
+def render_recent_decisions(ctx: CommandContext[UnitOfWork]) -> Iterable[Block]:
     """Yield the section of the group's page that lists its most recent decisions and results."""
-    rows = latest(ctx, closed.decided(ctx.tx, ctx.group.id, "", NEWEST + 1, since=ctx.begins), NEWEST + 1)
+    rows = merge_undecided_polls(
+        ctx,
+        closed.list_decided(ctx.tx, ctx.group.id, "", GROUP_PAGE_LIMIT + 1, since=ctx.visible_since),
+        GROUP_PAGE_LIMIT + 1,
+    )
     yield Heading(Text("Decisions") if ctx.is_public else Text("New results"))
     if not rows:
-        created_at = groups.get_row(ctx.tx, ctx.group.id).created_at
+        created_at = groups.get_group_row(ctx.tx, ctx.group.id).created_at
         yield Paragraph(
             Text("This group has not decided anything yet. It began on {day}.", day=ShortDay(created_at))
         )
         return
     if ctx.is_public:
-        yield search("decision list")
-    yield from entries(ctx, rows[:NEWEST])
-    if len(rows) > NEWEST:
+        yield render_search_field("decision list")
+    yield from make_decision_list_items(ctx, rows[:GROUP_PAGE_LIMIT])
+    if len(rows) > GROUP_PAGE_LIMIT:
         yield ButtonRow((Button(Text("All decisions"), "decision list"),))

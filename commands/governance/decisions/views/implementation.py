@@ -12,108 +12,114 @@ from bot.blocks import Block, Button, Heading, Paragraph, StatusLine, Table
 from bot.dates.timezones import get_timezone, local_to_utc
 from bot.framework.inbox import InboxItem
 from bot.framework.payloads import PayloadTooLongError, encode_payload
-from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim
+from bot.i18n import Bold, DueDate, LazyText, Plural, ShortDay, Text, join_and, verbatim_text
 from bot.rendering.phrases import (
     join_commas,
     join_lines,
     text_or_erased,
     with_group_name,
     with_label,
-    with_late,
+    with_overdue_count,
 )
 from commands.governance.decisions.models import (
-    LABELS,
-    NOTHING_NEW,
-    WHOLE,
-    History,
+    NO_CHANGE_KEYWORD,
+    NO_ITEM,
+    STATUS_LABELS,
+    ImplementationHistory,
+    ImplementationProgress,
     ImplementationStatus,
-    PartProgress,
-    Progress,
+    ItemProgress,
 )
-from commands.governance.decisions.views.cards import button
+from commands.governance.decisions.views.cards import make_decision_button
 from commands.polls.api.results import item_lists
-from storage.action_items import ActionView
+from storage.action_items import ActionItemView
 from storage.decisions.decisions import Decision
 
-MOST_LATE: Final = 5
+MAX_OVERDUE_SHOWN: Final = 5
 """Maximum number of overdue action items that a summary lists."""
-LONGEST_HINT: Final = 45
-_NOTHING: Final = verbatim("")
+MAX_HINT_NUMBERS_LENGTH: Final = 45
+_EMPTY_CELL: Final = verbatim_text("")
 
 
-def follow_up(decision: Decision) -> Button:
+def make_status_button(decision: Decision) -> Button:
     """Return the button that opens the form for a status update."""
-    return button(decision, Text("Follow-up"), "decision status")
+    return make_decision_button(decision, Text("Follow-up"), "decision status")
 
 
-def add_action(decision: Decision) -> Button:
+def make_add_action_button(decision: Decision) -> Button:
     """Return the button that adds an action item to a decision."""
     return blocks.make_button(Text("Add action"), "action add", decision.group_id, poll=decision.poll_key)
 
 
-def _how_many(state: ImplementationStatus, n: int) -> LazyText:
-    match state:
-        case ImplementationStatus.DONE:
-            return Plural("{n} done", "{n} done", n=n)
-        case ImplementationStatus.UNDER_WAY:
-            return Text("{n} under way", n=n)
-        case ImplementationStatus.PASSED_ON:
-            return Plural("{n} passed on", "{n} passed on", n=n)
-        case ImplementationStatus.STOPPED:
-            return Plural("{n} stopped", "{n} stopped", n=n)
+def _format_status_count(status: ImplementationStatus, count: int) -> LazyText:
+    match status:
+        case ImplementationStatus.IMPLEMENTED:
+            return Plural("{n} done", "{n} done", n=count)
+        case ImplementationStatus.IN_PROGRESS:
+            return Text("{n} under way", n=count)
+        case ImplementationStatus.REFERRED:
+            return Plural("{n} passed on", "{n} passed on", n=count)
+        case ImplementationStatus.DISCONTINUED:
+            return Plural("{n} stopped", "{n} stopped", n=count)
         case ImplementationStatus.NOT_STARTED:
-            return Text("{n} not started", n=n)
+            return Text("{n} not started", n=count)
         case ImplementationStatus.PARTLY_IMPLEMENTED:
-            return Text("{n} partly implemented", n=n)
+            return Text("{n} partly implemented", n=count)
 
 
-def counted(states: Mapping[ImplementationStatus, int], late: int) -> Text:
+def format_status_counts(counts: Mapping[ImplementationStatus, int], overdue: int) -> Text:
     """Format counts by status, as in "5 done, 12 under way", and the number overdue.
 
     The overdue ones are also included in `counts`.
     """
-    return with_late(
+    return with_overdue_count(
         join_commas(
-            _how_many(status, states[status]) for status in ImplementationStatus if states.get(status)
+            _format_status_count(status, counts[status])
+            for status in ImplementationStatus
+            if counts.get(status)
         ),
-        late,
+        overdue,
     )
 
 
-def brief(now: Progress) -> Text | None:
+def format_brief_progress(progress: ImplementationProgress) -> Text | None:
     """Format a decision's progress for the end of a list line, or return None if it is not tracked."""
-    if not now.is_followed:
+    if not progress.is_tracked:
         return None
-    if len(now.parts) > 1:
-        counts = counted(
-            Counter(item.state for item in now.parts.values()), len({number for number, _ in now.late})
+    if len(progress.items) > 1:
+        counts = format_status_counts(
+            Counter(item.status for item in progress.items.values()),
+            len({number for number, _ in progress.overdue}),
         )
-        is_partial = now.state is ImplementationStatus.PARTLY_IMPLEMENTED
+        is_partial = progress.status is ImplementationStatus.PARTLY_IMPLEMENTED
         return Text("Partly implemented: {counts}", counts=counts) if is_partial else counts
-    status = LABELS[now.state]
-    return Text("{state}, late.", state=status) if now.late else Text("{state}.", state=status)
+    status = STATUS_LABELS[progress.status]
+    return Text("{state}, late.", state=status) if progress.overdue else Text("{state}.", state=status)
 
 
-def of_several(decisions: Sequence[Progress]) -> Text:
+def format_combined_progress(snapshots: Sequence[ImplementationProgress]) -> Text:
     """Format how many of several decisions have each overall status, and how many are overdue."""
-    return counted(
-        Counter(progress.state for progress in decisions), sum(bool(progress.late) for progress in decisions)
+    return format_status_counts(
+        Counter(progress.status for progress in snapshots),
+        sum(bool(progress.overdue) for progress in snapshots),
     )
 
 
-def decided(n: int, in_force: Sequence[Progress], declined: int, replaced: int) -> LazyText:
+def format_decision_totals(
+    total: int, in_force: Sequence[ImplementationProgress], not_adopted: int, superseded: int
+) -> LazyText:
     """Format a report's first line: the number of decisions and what became of them.
 
     Decisions that are not tracked get no status, because they may need no work.
     """
-    if not n:
+    if not total:
         return Text("{title}", title=Bold(Text("No decisions.")))
-    line: LazyText = Text("{title}", title=Bold(Plural("{n} decision.", "{n} decisions.", n=n)))
-    tracked = [progress for progress in in_force if progress.is_followed]
+    line: LazyText = Text("{title}", title=Bold(Plural("{n} decision.", "{n} decisions.", n=total)))
+    tracked = [progress for progress in in_force if progress.is_tracked]
     sentences = (
-        (tracked and of_several(tracked)),
-        (declined and Text("Not adopted: {n}.", n=declined)),
-        (replaced and Text("Replaced: {n}.", n=replaced)),
+        (tracked and format_combined_progress(tracked)),
+        (not_adopted and Text("Not adopted: {n}.", n=not_adopted)),
+        (superseded and Text("Replaced: {n}.", n=superseded)),
     )
     for text in sentences:
         if isinstance(text, Text):
@@ -121,160 +127,207 @@ def decided(n: int, in_force: Sequence[Progress], declined: int, replaced: int) 
     return line
 
 
-def _numbers(history: History, numbers: Sequence[str]) -> LazyText:
-    return join_commas(map(verbatim, item_lists.write_numbers(numbers, [*history.titles])))
+def _format_item_numbers(history: ImplementationHistory, numbers: Sequence[str]) -> LazyText:
+    return join_commas(map(verbatim_text, item_lists.format_item_ranges(numbers, [*history.item_titles])))
 
 
-def _by_state(history: History, now: Progress) -> LazyText:
+def _format_items_by_status(history: ImplementationHistory, progress: ImplementationProgress) -> LazyText:
     """Format one line for each status, such as "5 done: 16–18, 30, 31"."""
     return join_lines(
         *(
-            with_label(Text("{label}:", label=_how_many(status, len(numbers))), _numbers(history, numbers))
+            with_label(
+                Text("{label}:", label=_format_status_count(status, len(numbers))),
+                _format_item_numbers(history, numbers),
+            )
             for status in ImplementationStatus
-            if (numbers := now.numbers(status))
+            if (numbers := progress.list_item_numbers(status))
         )
     )
 
 
-def summary(history: History, now: Progress) -> Paragraph:
+def render_progress_summary(history: ImplementationHistory, progress: ImplementationProgress) -> Paragraph:
     """Render a decision's status, its overdue action items and the latest note."""
-    if len(now.parts) > 1:
-        texts, note = [_by_state(history, now)], now.note
-        if now.state is ImplementationStatus.PARTLY_IMPLEMENTED:
-            texts.insert(0, with_label(Text("Follow-up:"), LABELS[now.state]))
+    if len(progress.items) > 1:
+        texts, note = [_format_items_by_status(history, progress)], progress.note
+        if progress.status is ImplementationStatus.PARTLY_IMPLEMENTED:
+            texts.insert(0, with_label(Text("Follow-up:"), STATUS_LABELS[progress.status]))
     else:
-        texts, note = [with_label(Text("Follow-up:"), LABELS[now.state])], now.note
-        if WHOLE not in now.parts:  # The summary is about one item of a multipart decision.
-            note = next(iter(now.parts.values())).note
-    texts += (with_label(Text("Late:"), _late(*overdue)) for overdue in now.late[:MOST_LATE])
-    if len(now.late) > MOST_LATE:
-        texts.append(Text("and {k} more", k=len(now.late) - MOST_LATE))
+        texts, note = [with_label(Text("Follow-up:"), STATUS_LABELS[progress.status])], progress.note
+        if NO_ITEM not in progress.items:  # The summary is about one item of a multipart decision.
+            note = next(iter(progress.items.values())).note
+    texts += (
+        with_label(Text("Late:"), _format_overdue(*overdue))
+        for overdue in progress.overdue[:MAX_OVERDUE_SHOWN]
+    )
+    if len(progress.overdue) > MAX_OVERDUE_SHOWN:
+        texts.append(Text("and {k} more", k=len(progress.overdue) - MAX_OVERDUE_SHOWN))
     return Paragraph(join_lines(*texts, *((text_or_erased(note),) if note else ())))
 
 
-def _late(number: str, action: ActionView) -> LazyText:
-    assert action.due_at is not None, "it is late"
-    who = Text("{owners}, due {due}.", owners=action.owners, due=DueDate(action.due_at, action.zone))
+def _format_overdue(number: str, action_item: ActionItemView) -> LazyText:
+    assert action_item.due_at is not None, "it is late"
+    who = Text(
+        "{owners}, due {due}.",
+        owners=action_item.assignee_names,
+        due=DueDate(action_item.due_at, action_item.timezone),
+    )
     return Text("{part}. {who}", part=number, who=who) if number else who
 
 
-def hint(history: History, now: Progress, state: ImplementationStatus) -> LazyText | None:
+def format_status_hint(
+    history: ImplementationHistory, progress: ImplementationProgress, status: ImplementationStatus
+) -> LazyText | None:
     """Format the hint for a status field, listing the items that already have the status if they fit.
 
     A hint has room for 100 characters. Without a list, only the first field gets one: an example of the syntax.
     """
-    numbers = now.numbers(state)
-    if numbers and len(", ".join(item_lists.write_numbers(numbers, [*history.titles]))) <= LONGEST_HINT:
-        return Text("So far: {parts}. Write only what has changed.", parts=_numbers(history, numbers))
-    return Text("Numbers, such as 2, 5, 12 to 15.") if state is ImplementationStatus.DONE else None
+    numbers = progress.list_item_numbers(status)
+    if (
+        numbers
+        and len(", ".join(item_lists.format_item_ranges(numbers, [*history.item_titles])))
+        <= MAX_HINT_NUMBERS_LENGTH
+    ):
+        return Text(
+            "So far: {parts}. Write only what has changed.", parts=_format_item_numbers(history, numbers)
+        )
+    return Text("Numbers, such as 2, 5, 12 to 15.") if status is ImplementationStatus.IMPLEMENTED else None
 
 
-def saved(whole: Decision, history: History, now: Progress, note: str, *, is_new: bool) -> tuple[Block, ...]:
+def render_status_saved(
+    decision: Decision,
+    history: ImplementationHistory,
+    progress: ImplementationProgress,
+    note: str,
+    *,
+    is_new: bool,
+) -> tuple[Block, ...]:
     """Render the confirmation of a status update, followed by the resulting progress."""
     label = Text("Saved:") if is_new or note else Text("Nothing new:")
-    return StatusLine(label, verbatim(whole.question)), summary(history, now)
+    return StatusLine(label, verbatim_text(decision.question)), render_progress_summary(history, progress)
 
 
 # Web page
 
 
-def page(history: History, now: Progress, zone: str) -> tuple[Block, ...]:
+def render_progress_page(
+    history: ImplementationHistory, progress: ImplementationProgress, timezone: str
+) -> tuple[Block, ...]:
     """Render the implementation section of a decision's web page.
 
     With several items, it has a row for each item and the counts by status at the end of each quarter.
     """
-    blocks: list[Block] = [Heading(Text("What follows")), summary(history, now)]
-    if len(now.parts) < 2:
+    blocks: list[Block] = [Heading(Text("What follows")), render_progress_summary(history, progress)]
+    if len(progress.items) < 2:
         return tuple(blocks)
     head = Text("Part"), Text("State"), Text("Owner"), Text("Date"), Text("Note")
-    rows = (_row(history.titles[number], number, item, now) for number, item in now.parts.items())
-    blocks.append(Table(head, tuple(rows), folds=True))
-    first, last = history.steps[0].at, now.at if now.is_open else history.steps[-1].at
-    quarters = [(name, history.progress(min(end, now.at))) for name, end in _quarters(first, last, zone)]
+    rows = (
+        _make_item_row(history.item_titles[number], number, item, progress)
+        for number, item in progress.items.items()
+    )
+    blocks.append(Table(head, tuple(rows), is_stackable=True))
+    first, last = (
+        history.events[0].created_at,
+        progress.as_of if progress.is_open else history.events[-1].created_at,
+    )
+    quarters = [
+        (name, history.compute_progress(min(end, progress.as_of)))
+        for name, end in _list_quarters(first, last, timezone)
+    ]
     statuses = [
-        status for status in ImplementationStatus if any(snapshot.numbers(status) for _, snapshot in quarters)
+        status
+        for status in ImplementationStatus
+        if any(snapshot.list_item_numbers(status) for _, snapshot in quarters)
     ]
     counts = tuple(
-        (name, *(Text("{n}", n=len(snapshot.numbers(status))) for status in statuses))
+        (name, *(Text("{n}", n=len(snapshot.list_item_numbers(status))) for status in statuses))
         for name, snapshot in quarters
     )
     return (
         *blocks,
         Heading(Text("By quarter")),
-        Table((Text("Quarter"), *map(LABELS.__getitem__, statuses)), counts),
+        Table((Text("Quarter"), *map(STATUS_LABELS.__getitem__, statuses)), counts),
     )
 
 
-def _row(title: str, number: str, part: PartProgress, now: Progress) -> tuple[LazyText, ...]:
-    status: LazyText = LABELS[part.state]
-    if any(overdue_number == number for overdue_number, _ in now.late):
+def _make_item_row(
+    title: str, number: str, item: ItemProgress, progress: ImplementationProgress
+) -> tuple[LazyText, ...]:
+    status: LazyText = STATUS_LABELS[item.status]
+    if any(overdue_number == number for overdue_number, _ in progress.overdue):
         status = Text("{state}, late.", state=status)
-    action_items = part.actions if part.state.is_open else ()
+    action_items = item.action_items if item.status.is_open else ()
     owners = Text(
-        "{names}", names=join_and(*dict.fromkeys(action_item.owners for action_item in action_items))
+        "{names}", names=join_and(*dict.fromkeys(action_item.assignee_names for action_item in action_items))
     )
-    day = Text("{day}", day=ShortDay(part.since)) if part.since else _NOTHING
+    day = Text("{day}", day=ShortDay(item.updated_at)) if item.updated_at else _EMPTY_CELL
     if action_items and action_items[0].due_at:
-        day = Text("due {due}", due=ShortDay(action_items[0].due_at, action_items[0].zone))
-    return Text("{number} {title}", number=number, title=title), status, owners, day, verbatim(part.note)
+        day = Text("due {due}", due=ShortDay(action_items[0].due_at, action_items[0].timezone))
+    return Text("{number} {title}", number=number, title=title), status, owners, day, verbatim_text(item.note)
 
 
-def _quarters(first: datetime, last: datetime, zone: str) -> Iterable[tuple[LazyText, datetime]]:
+def _list_quarters(first: datetime, last: datetime, timezone: str) -> Iterable[tuple[LazyText, datetime]]:
     """Yield the name and the last instant of each calendar quarter from `first` to `last`."""
     begins, ends = (
         (local.year * 12 + local.month - 1) // 3
-        for local in (moment.astimezone(get_timezone(zone)) for moment in (first, last))
+        for local in (moment.astimezone(get_timezone(timezone)) for moment in (first, last))
     )
     for quarter in range(begins, ends + 1):
         year, month = divmod(3 * (quarter + 1), 12)
         name = Text("{year} Q{quarter}", year=str(quarter // 4), quarter=quarter % 4 + 1)
-        yield name, local_to_utc(datetime(year, month + 1, 1), zone) - datetime.resolution  # noqa: DTZ001
+        yield name, local_to_utc(datetime(year, month + 1, 1), timezone) - datetime.resolution  # noqa: DTZ001
 
 
 # Inbox items
 
 
-def question(whole: Decision, history: History, now: Progress, elsewhere: str) -> InboxItem:
+def render_status_request(
+    decision: Decision, history: ImplementationHistory, progress: ImplementationProgress, group_name: str
+) -> InboxItem:
     """Render the inbox item that asks a facilitator for a status update.
 
     If an item's action items are complete, it asks whether the item is implemented. Otherwise it asks what
     has changed. `group_name` is shown if it is not empty.
     """
-    finished = [number for number, item in now.parts.items() if item.may_be_done]
-    buttons = [follow_up(whole), button(whole, Text("Nothing new"), "decision status", state=NOTHING_NEW)]
+    finished = [number for number, item in progress.items.items() if item.needs_confirmation]
+    buttons = [
+        make_status_button(decision),
+        make_decision_button(decision, Text("Nothing new"), "decision status", state=NO_CHANGE_KEYWORD),
+    ]
     prompt: LazyText
     if finished:
         prompt = Text("Its actions are done. Is it carried out?")
-        if history.titles:
+        if history.item_titles:
             prompt = Plural(
                 "The actions for part {parts} are done. Is this part done?",
                 "The actions for parts {parts} are done. Are these parts done?",
                 n=len(finished),
-                parts=_numbers(history, finished),
+                parts=_format_item_numbers(history, finished),
             )
-        not_yet = button(whole, Text("Not yet"), "decision status", state=NOTHING_NEW)
-        buttons = [*_yes(whole, finished), not_yet, follow_up(whole)]
-    elif history.titles and (count := len(now.numbers(ImplementationStatus.UNDER_WAY))):
+        not_yet = make_decision_button(decision, Text("Not yet"), "decision status", state=NO_CHANGE_KEYWORD)
+        buttons = [*_make_done_buttons(decision, finished), not_yet, make_status_button(decision)]
+    elif history.item_titles and (count := len(progress.list_item_numbers(ImplementationStatus.IN_PROGRESS))):
         prompt = Plural(
             "{n} part is under way. What changed?", "{n} parts are under way. What changed?", n=count
         )
-    elif history.titles:
-        count = len(now.numbers(ImplementationStatus.NOT_STARTED))
+    elif history.item_titles:
+        count = len(progress.list_item_numbers(ImplementationStatus.NOT_STARTED))
         prompt = Plural(
             "{n} part has not started. What changed?", "{n} parts have not started. What changed?", n=count
         )
     else:
-        prompt = Text("{state}. What changed?", state=LABELS[now.state])
+        prompt = Text("{state}. What changed?", state=STATUS_LABELS[progress.status])
     return InboxItem(
-        with_group_name(elsewhere, join_lines(Text("{title}", title=Bold(whole.question)), prompt)),
+        with_group_name(group_name, join_lines(Text("{title}", title=Bold(decision.question)), prompt)),
         tuple(buttons),
-        page=whole.short,
+        page=decision.short_id,
     )
 
 
-def _yes(whole: Decision, finished: Sequence[str]) -> tuple[Button, ...]:
+def _make_done_buttons(decision: Decision, finished: Sequence[str]) -> tuple[Button, ...]:
     """Return the "Mark as done" button, or no button if the item numbers do not fit in its payload."""
-    done = button(whole, Text("Mark as done"), "decision status", state=f"done {','.join(finished)}".strip())
+    done = make_decision_button(
+        decision, Text("Mark as done"), "decision status", state=f"done {','.join(finished)}".strip()
+    )
     try:
         encode_payload(done.path, done.values)
     except PayloadTooLongError:

@@ -10,10 +10,10 @@ from bot.blocks import Footnote, Paragraph
 from bot.errors import CommandError, invalid_argument
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
-from bot.i18n import Text, verbatim
+from bot.i18n import Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from commands.governance.elections import lookup, permissions, views
-from commands.governance.elections.commands import Nominate, Stand, Withdraw
+from commands.governance.elections.commands import NominateMember, StandForElection, WithdrawCandidacy
 from commands.governance.elections.handlers import candidacy, vacancies
 from storage import audit, elections
 from storage.account import delivery_log, notifications
@@ -23,50 +23,52 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def nominate(ctx: CommandContext[UnitOfWork], command: Nominate) -> Reply:
+def nominate_member(ctx: CommandContext[UnitOfWork], command: NominateMember) -> Reply:
     """Nominate a member. Members who name themselves stand for election."""
-    return stand(ctx, Stand(poll=command.poll, statement=command.reason, who=command.who))
+    return stand_for_election(
+        ctx, StandForElection(poll=command.poll, statement=command.reason, who=command.who)
+    )
 
 
-def stand(ctx: CommandContext[UnitOfWork], command: Stand) -> Reply:
+def stand_for_election(ctx: CommandContext[UnitOfWork], command: StandForElection) -> Reply:
     """Nominate the person who is named. Without one, stand for election or accept a vacant seat."""
     poll = command.poll
-    if command.who is not None and command.who.seat_id != ctx.membership.id:
+    if command.who is not None and command.who.membership_id != ctx.membership.id:
         return _nominate_other(ctx, poll, command.who, command.statement)
     if offer := lookup.find_offer(ctx, poll):
-        return vacancies.accept(ctx, poll, offer)
-    return candidacy.stand(ctx, poll, command.statement)
+        return vacancies.accept_vacancy(ctx, poll, offer)
+    return candidacy.add_candidacy(ctx, poll, command.statement)
 
 
-def fill_nomination_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def fill_nomination_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Show the election's question on the nomination form."""
-    poll: Poll | None = known.get("poll")
-    return form if poll is None else replace(form, question=verbatim(poll.question))
+    poll: Poll | None = arguments.get("poll")
+    return form if poll is None else replace(form, subtitle=verbatim_text(poll.question))
 
 
-def fill_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def fill_candidacy_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Fill in the caller's earlier statement, or ask for a reason if they have named somebody else."""
-    poll: Poll | None = known.get("poll")
+    poll: Poll | None = arguments.get("poll")
     if poll is None:
         return form
-    form = fill_nomination_form(ctx, known, form)
+    form = fill_nomination_form(ctx, arguments, form)
     if any(field.name == "who" for field in form.fields):
         label, hint = Text("Why do you nominate them?"), Text("The nominee reads this.")
-        return replace(form, title=views.NOMINATE, submit=views.NOMINATE).map_fields(
+        return replace(form, title=views.NOMINATE_LABEL, submit_label=views.NOMINATE_LABEL).map_fields(
             lambda field: replace(field, label=label, hint=hint) if field.name == "statement" else field
         )
-    candidate = lookup.own(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
-    return form.filled({"statement": candidate.statement if candidate else ""})
+    candidate = lookup.find_own_candidate(ctx, elections.list_candidates_for_poll(ctx.tx, poll))
+    return form.with_initial_values({"statement": candidate.statement if candidate else ""})
 
 
-def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef, reason: str) -> Reply:
+def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, person: PersonRef, reason: str) -> Reply:
     tx = ctx.tx
-    permissions.may_stand(ctx, poll)
-    member = memberships.find_member(tx, who.seat_id) if who.seat_id else None
-    if member is None or not member.is_present:
+    permissions.require_nominations_open(ctx, poll)
+    member = memberships.find_member(tx, person.membership_id) if person.membership_id else None
+    if member is None or not member.is_active:
         text = Text(
             "{name} is not a member of {group}. Only members can be nominated.",
-            name=who.name,
+            name=person.name,
             group=ctx.group.name,
         )
         raise invalid_argument("who", text)
@@ -79,11 +81,12 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef,
         ),
         None,
     )
-    if nominee is not None and nominee.stands:
+    if nominee is not None and nominee.is_standing:
         raise CommandError(
-            Text("{name} is already a candidate.", name=member.name), buttons=(views.details_button(poll),)
+            Text("{name} is already a candidate.", name=member.name),
+            buttons=(views.make_details_button(poll),),
         )
-    if nominee is not None and (nominee.nomination_seq or nominee.stage != CandidateStatus.NONE):
+    if nominee is not None and (nominee.nomination_seq or nominee.status != CandidateStatus.NONE):
         text = Text(
             "{name} has already been nominated. It is up to them whether they stand.", name=member.name
         )
@@ -93,19 +96,21 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef,
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
     entry = audit.log_event(ctx, "election.nominated", poll, reason=reason)
     row = (
-        elections.to_change(tx, nominee)
+        elections.edit_candidate(tx, nominee)
         if nominee
         else elections.add_candidate(tx, election, member.number, ctx.now)
     )
     row.nomination_seq = entry
-    delivery_log.wake(tx, member.person_id, ctx.now, urgent=True)
+    delivery_log.wake_planner(tx, member.person_id, ctx.now, urgent=True)
     confirmation = Text(
         "{name} has been asked, and is listed as a candidate after accepting.", name=member.name
     )
     settings = notifications.find_settings(tx, member.person_id)
-    is_away = dict(memberships.absences(tx, member.person_id, ctx.now)).get(poll.group_id) is not None
-    if settings is not None and settings.takes(ctx.now) and not is_away:
-        return Reply.of(confirmation)
+    is_away = (
+        dict(memberships.list_absences_by_group(tx, member.person_id, ctx.now)).get(poll.group_id) is not None
+    )
+    if settings is not None and settings.is_reachable(ctx.now) and not is_away:
+        return Reply.from_text(confirmation)
     # A nomination is private, so the channel cannot name the nominee instead.
     warning = Text(
         "{name} gets no private message at present. Tell them to look in their inbox.", name=member.name
@@ -113,14 +118,16 @@ def _nominate_other(ctx: CommandContext[UnitOfWork], poll: Poll, who: PersonRef,
     return Reply((Paragraph(confirmation), Footnote(warning)))
 
 
-def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
+def withdraw_candidacy(ctx: CommandContext[UnitOfWork], command: WithdrawCandidacy) -> Reply:
     """Withdraw from an election, or decline a nomination or a vacant seat."""
     poll = command.poll
     if offer := lookup.find_offer(ctx, poll):
-        return vacancies.decline(ctx, poll, offer)
-    candidate = permissions.may_withdraw(ctx, poll)
+        return vacancies.decline_vacancy(ctx, poll, offer)
+    candidate = permissions.get_withdrawable_candidate(ctx, poll)
     if not candidate.is_nominated:
-        return candidacy.withdraw(ctx, poll, candidate)
-    elections.to_change(ctx.tx, candidate).stage = CandidateStatus.DECLINED
+        return candidacy.withdraw_candidate(ctx, poll, candidate)
+    elections.edit_candidate(ctx.tx, candidate).status = CandidateStatus.DECLINED
     audit.log_event(ctx, "election.nomination-declined", poll)
-    return Reply.of(Text("You have declined the nomination. You can still stand until nominations close."))
+    return Reply.from_text(
+        Text("You have declined the nomination. You can still stand until nominations close.")
+    )

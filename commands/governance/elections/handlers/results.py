@@ -15,12 +15,12 @@ from bot.models.members import Role
 from bot.rendering.formatter import PlainMarkup, format_text
 from commands.governance.elections import lookup, rules, views
 from commands.governance.elections.handlers import candidacy
-from commands.governance.elections.rules import counted_at
+from commands.governance.elections.rules import get_seat_count_time
 from commands.polls.api import opening
 from storage import audit, elections
 from storage.account import change_notices, delivery_log
 from storage.db.normalize import confusable_skeleton
-from storage.elections import Candidate, CandidateStatus, Election, Limit
+from storage.elections import Candidate, CandidateStatus, Election, SeatLimitKind
 from storage.groups import seat_limits
 from storage.members import memberships, offices
 from storage.members.memberships import Member
@@ -30,25 +30,28 @@ from storage.polls.polls import PollBase
 from storage.session import UnitOfWork
 
 
-def poll_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
+def advance_election(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
     """Open the vote after a call for nominations has ended, or seat the winners after the vote.
 
     Raises:
         CommandError: Nobody stood, the vote could not open, or nobody was elected.
     """
     poll = event.poll
-    if poll.purpose not in (elections.CALL, elections.VOTE) or event.ending is PollEnding.WITHDRAWN:
+    if (
+        poll.purpose not in (elections.NOMINATION_PURPOSE, elections.ELECTION_PURPOSE)
+        or event.ending is PollEnding.WITHDRAWN
+    ):
         return
     election = elections.get_by_key(ctx.tx, poll.subject)
-    if poll.purpose == elections.CALL:
+    if poll.purpose == elections.NOMINATION_PURPOSE:
         _open_vote(ctx, poll, election)
     elif event.ending is PollEnding.PASSED:
-        _give_places(ctx, event, election)
+        _seat_winners(ctx, event, election)
     else:
         if event.is_quorate:
             _disqualify_rejected(ctx, election)
         raise CommandError(
-            Text("Nobody was elected. You can ask again."), buttons=(views.again_button(poll),)
+            Text("Nobody was elected. You can ask again."), buttons=(views.make_repeat_button(poll),)
         )
 
 
@@ -62,68 +65,72 @@ def _disqualify_rejected(ctx: CommandContext[UnitOfWork], election: Election) ->
                 member := memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant)
             )
         ):
-            offices.disqualify(ctx, member, election.gives, election.until)
+            offices.disqualify_member(ctx, member, election.awarded_role, election.term_ends_at)
             elections.forfeit_vacancies(ctx.tx, election.group_id, candidate.participant, election.role)
 
 
 def _is_for_officers(election: Election) -> bool:
-    return election.gives.rank > Role.MEMBER.rank
+    return election.awarded_role.rank > Role.MEMBER.rank
 
 
-def _open_vote(ctx: CommandContext[UnitOfWork], asked: PollBase, election: Election) -> None:
+def _open_vote(ctx: CommandContext[UnitOfWork], call: PollBase, election: Election) -> None:
     """Open the vote: yes or no on a single candidate, approval if there is a seat for each, and otherwise a ranking."""
     tx = ctx.tx
-    standing = [candidate for candidate in elections.list_candidates(tx, election.id) if candidate.stands]
+    standing = [
+        candidate for candidate in elections.list_candidates(tx, election.id) if candidate.is_standing
+    ]
     if not standing:
-        retry_button = views.again_button(asked, Text("More time"))
+        retry_button = views.make_repeat_button(call, Text("More time"))
         raise CommandError(Text("Nobody stood. Give people more time."), buttons=(retry_button,))
     members = [
         member
         for candidate in standing
         if (member := memberships.find_by_number(tx, election.group_id, candidate.participant))
     ]
-    shortest = opening.shortest(tx, election.group_id, asked)
-    closes_at = rules.vote_closes(ctx.group, asked.opens_at, asked.closes_at, shortest, ctx.now)
-    continuing = lookup.holders(tx, election, but=lookup.list_at_stake(tx, election))
-    by_affiliation = [*_crowded(election, members, continuing)]
-    to_fill = _count_fillable(election.places, members, by_affiliation)
+    shortest = opening.get_min_poll_duration(tx, election.group_id, call)
+    closes_at = rules.compute_vote_deadline(ctx.group, call.opens_at, call.closes_at, shortest, ctx.now)
+    continuing = lookup.list_counted_holders(
+        tx, election, excluding=lookup.list_outgoing_holders(tx, election)
+    )
+    by_affiliation = [*_list_affiliation_limits(election, members, continuing)]
+    to_fill = _count_fillable(election.seats, members, by_affiliation)
     by_stakeholder = _list_stakeholder_limits(ctx, election, members, closes_at, to_fill)
     if not (to_fill := _count_fillable(to_fill, members, by_stakeholder)):
         text = Text("No candidate fits the seat limits. You can ask again.")
-        raise CommandError(text, buttons=(views.again_button(asked),))
+        raise CommandError(text, buttons=(views.make_repeat_button(call),))
     is_single = len(members) == 1
-    question = views.question([personnel.numbered(members[0].number)], election)
+    question = views.format_confirmation_question([personnel.format_placeholder(members[0].number)], election)
     try:
         opening.open_office_vote(
             ctx,
-            format_text(question, ctx.group.reader, PlainMarkup()) if is_single else asked.question,
-            purpose=elections.VOTE,
+            format_text(question, ctx.group.locale, PlainMarkup()) if is_single else call.question,
+            purpose=elections.ELECTION_PURPOSE,
             subject=election.key,
-            people=[member.number for member in members],
+            participants=[member.number for member in members],
             names=() if is_single else [member.name for member in members],
             seats=to_fill,
-            limits=(*by_affiliation, *by_stakeholder),
-            nominations=asked,
-            lasts=closes_at - ctx.now,
+            seat_limits=(*by_affiliation, *by_stakeholder),
+            nominations=call,
+            duration=closes_at - ctx.now,
         )
     except CommandError as error:
         text = Text("The vote could not open. {why} Then ask again.", why=error.text)
-        raise CommandError(text, buttons=(views.again_button(asked),)) from error
+        raise CommandError(text, buttons=(views.make_repeat_button(call),)) from error
     for option, (candidate, member) in enumerate(zip(standing, members, strict=True), 1):
-        row = elections.to_change(tx, candidate)
+        row = elections.edit_candidate(tx, candidate)
         row.option = option
-        row.organisation, row.term = candidacy.description(member, election)
+        row.organization, row.term = candidacy.describe_candidate(member, election)
 
 
-def _count_fillable(wanted: int, people: Sequence[Member], limits: Iterable[tuple[list[int], int]]) -> int:
-    return min(wanted, len(people) - sum(len(indexes) - available for indexes, available in limits))
+def _count_fillable(seats: int, members: Sequence[Member], limits: Iterable[tuple[list[int], int]]) -> int:
+    return min(seats, len(members) - sum(len(indexes) - available for indexes, available in limits))
 
 
 def _list_stakeholder_limits(
     ctx: CommandContext[UnitOfWork],
     election: Election,
-    people: Sequence[Member],
-    closes: datetime,
+    members: Sequence[Member],
+    closes_at: datetime,
     to_fill: int,
 ) -> list[tuple[list[int], int]]:
     """List the limits of stakeholder groups that the result could exceed.
@@ -133,41 +140,45 @@ def _list_stakeholder_limits(
 
     def list_limits(candidates: Sequence[Member]) -> list[tuple[list[int], int]]:
         return [
-            *seat_limits.too_few(ctx.tx, election.group_id, counted_at(election, closes), candidates, to_fill)
+            *seat_limits.iter_seat_shortages(
+                ctx.tx, election.group_id, get_seat_count_time(election, closes_at), candidates, to_fill
+            )
         ]
 
-    limits = list_limits(people)
+    limits = list_limits(members)
     if not limits or not _is_for_officers(election):
         return limits
-    roll = office_votes.make_roll(ctx.tx, election.group_id, ctx.now, closes)
+    roll = office_votes.make_office_roll(ctx.tx, election.group_id, ctx.now, closes_at)
     return list_limits(
         [
             replace(member, stakeholder_id=None) if roll.includes(member.number) else member
-            for member in people
+            for member in members
         ]
     )
 
 
-def _crowded(
-    election: Election, people: Sequence[Member], staying: Sequence[Member]
+def _list_affiliation_limits(
+    election: Election, members: Sequence[Member], continuing: Sequence[Member]
 ) -> Iterator[tuple[list[int], int]]:
     """Yield the candidate indexes and available seats of each organisation that has too many candidates.
 
     The `continuing` members hold a seat whatever the result.
     """
     count_available, by_name = (
-        lookup.room_of_organisations(election, staying),
+        lookup.make_affiliation_allowance(election, continuing),
         defaultdict[str, list[int]](list),
     )
-    for index, member in enumerate(people):
-        if member not in staying:
+    for index, member in enumerate(members):
+        if member not in continuing:
             by_name[confusable_skeleton(member.affiliation)].append(index)
     for name, indexes in by_name.items():
         if (available := count_available(name)) < len(indexes):
             yield indexes, available
 
 
-def _give_places(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue, election: Election) -> None:
+def _seat_winners(
+    ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded, election: Election
+) -> None:
     """Seat the winners, rank the runners-up and end the outgoing holders' terms.
 
     A winner who left before a tiebreak leaves a vacancy, like anyone who leaves early.
@@ -175,39 +186,43 @@ def _give_places(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue,
     tx, poll = ctx.tx, event.poll
     candidates = elections.list_candidates(tx, election.id)
     by_option = {candidate.option - 1: candidate for candidate in candidates}
-    standing = [candidate for candidate in candidates if candidate.option and candidate.stands]
+    standing = [candidate for candidate in candidates if candidate.option and candidate.is_standing]
     winners = [by_option[index] for index in event.winners] if poll.options else standing
     if standing and not winners:
         text = Text("No place is left for those who still stand. You can ask again.")
-        raise CommandError(text, buttons=(views.again_button(poll),))
-    if not any(candidate.stands for candidate in winners):
+        raise CommandError(text, buttons=(views.make_repeat_button(poll),))
+    if not any(candidate.is_standing for candidate in winners):
         text = Text("All who stood have withdrawn or left. You can ask again.")
-        raise CommandError(text, buttons=(views.again_button(poll),))
-    if election.until <= ctx.now:
+        raise CommandError(text, buttons=(views.make_repeat_button(poll),))
+    if election.term_ends_at <= ctx.now:
         raise CommandError(
             Text("The term is over already. Begin a new election."),
-            buttons=(views.elect_button(poll.group_id),),
+            buttons=(views.make_new_election_button(poll.group_id),),
         )
     outgoing = [candidate for candidate in candidates if candidate.at_stake and candidate not in winners]
     for candidate in outgoing:  # Before this election has runners-up, so that only earlier ones are affected.
         elections.forfeit_vacancies(tx, election.group_id, candidate.participant, election.role)
-    for rank, tied in enumerate(event.behind, len(winners) + 1):
+    for rank, tied in enumerate(event.runners_up, len(winners) + 1):
         for index in tied:
-            elections.to_change(tx, by_option[index]).rank = rank
+            elections.edit_candidate(tx, by_option[index]).rank = rank
     for rank, candidate in enumerate(winners, 1):
-        give_place(ctx, poll, election, candidate, "election.won")
-        row = elections.to_change(tx, candidate)
-        row.stage, row.rank, row.has_place = CandidateStatus.ELECTED, rank, True
+        award_seat(ctx, poll, election, candidate, "election.won")
+        row = elections.edit_candidate(tx, candidate)
+        row.status, row.rank, row.has_seat = CandidateStatus.ELECTED, rank, True
     for candidate in outgoing:
         _end_term(ctx, poll, election, candidate)
-    count_available = lookup.room_of_organisations(election, lookup.holders(tx, election))
+    count_available = lookup.make_affiliation_allowance(election, lookup.list_counted_holders(tx, election))
     for candidate in (by_option[index] for index in event.passed_over):
-        limit = Limit.STAKEHOLDER_GROUP if count_available(candidate.organisation) else Limit.AFFILIATION
-        elections.to_change(tx, candidate).passed_over = limit.value
+        limit = (
+            SeatLimitKind.STAKEHOLDER_GROUP
+            if count_available(candidate.organization)
+            else SeatLimitKind.AFFILIATION
+        )
+        elections.edit_candidate(tx, candidate).passed_over = limit.value
     ctx.emit(MembersChanged(tuple(candidate.participant for candidate in (*winners, *outgoing))))
 
 
-def give_place(
+def award_seat(
     ctx: CommandContext[UnitOfWork], poll: PollBase, election: Election, candidate: Candidate, kind: str
 ) -> int | None:
     """Give a candidate their seat, unless another vote has given them a higher role.
@@ -219,16 +234,18 @@ def give_place(
     if member is None:
         return None
     votes = (
-        member.votes
-        or election.gives is Role.MEMBER
-        or voter_rolls.by_number(tx, poll.id, member.number) is not None
+        member.can_vote
+        or election.awarded_role is Role.MEMBER
+        or voter_rolls.find_by_number(tx, poll.id, member.number) is not None
     )
-    office = Office(election.gives, election.until, votes)
-    entry = audit.log_event(ctx, kind, poll, {"participant": member.number, **office.facts}, by=None)
-    if member.role.rank <= election.gives.rank:
+    office = Office(election.awarded_role, election.term_ends_at, votes)
+    entry = audit.log_event(ctx, kind, poll, {"participant": member.number, **office.audit_facts}, actor=None)
+    if member.role.rank <= election.awarded_role.rank:
         offices.change_office(ctx, member, office, poll)
-        memberships.get_row(tx, member.id).answered_at = ctx.now  # This makes their inbox announce the role.
-        delivery_log.wake(tx, member.person_id, ctx.now)
+        memberships.get_membership_row(
+            tx, member.id
+        ).reviewed_at = ctx.now  # This makes their inbox announce the role.
+        delivery_log.wake_planner(tx, member.person_id, ctx.now)
     return entry
 
 
@@ -238,10 +255,10 @@ def _end_term(
     tx, member = ctx.tx, memberships.find_latest_by_number(ctx.tx, election.group_id, candidate.participant)
     assert member is not None, "a membership is never deleted"
     if _is_for_officers(election):
-        offices.disqualify(ctx, member, election.gives, election.until)
-    if offices.end_term(ctx, member, election.gives):
-        elections.to_change(tx, candidate).term_ended = True
-        facts = {"participant": member.number, **Office.after_term(member).facts}
-        seq = audit.log_event(ctx, "election.term-ended", poll, facts, by=None)
+        offices.disqualify_member(ctx, member, election.awarded_role, election.term_ends_at)
+    if offices.end_term(ctx, member, election.awarded_role):
+        elections.edit_candidate(tx, candidate).term_ended = True
+        facts = {"participant": member.number, **Office.after_term(member).audit_facts}
+        seq = audit.log_event(ctx, "election.term-ended", poll, facts, actor=None)
         change_notices.add_change_notice(ctx, seq, member.name, [member.person_id])
-    elections.settle_place(tx, member.group_id, member.number)
+    elections.clear_held_seats(tx, member.group_id, member.number)

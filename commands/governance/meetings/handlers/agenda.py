@@ -21,58 +21,58 @@ from bot.models.interactions import Reply
 from bot.models.members import Group
 from bot.rendering.phrases import text_or_erased
 from commands.governance.meetings.commands import AddAgendaItem
-from commands.governance.meetings.lookup import facilitators
-from commands.governance.meetings.permissions import may_add
-from commands.governance.meetings.rules.timing import AHEAD, next_time
+from commands.governance.meetings.lookup import list_facilitator_names
+from commands.governance.meetings.permissions import require_can_add_item
+from commands.governance.meetings.rules.timing import ANNOUNCEMENT_LEAD, find_next_start
 from commands.governance.meetings.views import cards
 from storage import audit
 from storage.engine import outbox
 from storage.meetings import agenda_items, meetings
-from storage.meetings.agenda_items import AgendaItem, TopicRow
+from storage.meetings.agenda_items import AgendaItem, AgendaItemRow
 from storage.meetings.meetings import Meeting
 from storage.session import UnitOfWork
 
-MOST: Final = 25
+MAX_AGENDA_ITEMS: Final = 25
 """The number of items that members can add to one meeting."""
-LATELY: Final = timedelta(days=30)
+MAX_LOOKBACK: Final = timedelta(days=30)
 """How far back features look for unsettled business, if there has been no meeting since."""
 
 
 @frozen
-class Point:
+class AgendaEntry:
     """An entry of the agenda: a stored item, or business that another feature reports."""
 
-    words: LazyText
-    topic: AgendaItem | None = None
+    text: LazyText
+    item: AgendaItem | None = None
     title: str = ""
-    about: str = ""
+    short_ids: str = ""
 
     @property
     def name(self) -> LazyText:
         """The entry's title, without its author or status."""
-        return cards.name_of(self.topic) if self.topic else text_or_erased(self.title)
+        return cards.format_item_title(self.item) if self.item else text_or_erased(self.title)
 
 
-def list_agenda_items(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, at: datetime
-) -> list[Point]:
+def list_agenda_entries(
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, now: datetime
+) -> list[AgendaEntry]:
     """List the meeting's current agenda in order, without the final item for any other business."""
     if meeting.began_at is not None:
-        items = (item for item in agenda_items.list_for_meeting(tx, meeting.id) if not item.is_last)
-        return [Point(cards.topic(item), item) for item in items]
-    context = _context(registry, tx, group, meeting, at)
+        items = (item for item in agenda_items.list_for_meeting(tx, meeting.id) if not item.is_other_business)
+        return [AgendaEntry(cards.format_agenda_item(item), item) for item in items]
+    context = _make_summary_context(registry, tx, group, meeting, now)
     entries = [
-        *_added(agenda_items.left_over(tx, group.id)),
-        *_gathered(registry, context, SummarySection.TOPICS),
-        *_added(agenda_items.list_for_meeting(tx, meeting.id)),
-        *_gathered(registry, context, SummarySection.OPEN),
+        *_make_entries(agenda_items.list_carried_over(tx, group.id)),
+        *_list_reported_business(registry, context, SummarySection.AGENDA_ITEMS),
+        *_make_entries(agenda_items.list_for_meeting(tx, meeting.id)),
+        *_list_reported_business(registry, context, SummarySection.OPEN),
     ]
-    first_entries = {entry.about or index: entry for index, entry in reversed([*enumerate(entries)])}
-    return [entry for index, entry in enumerate(entries) if first_entries[entry.about or index] is entry]
+    first_entries = {entry.short_ids or index: entry for index, entry in reversed([*enumerate(entries)])}
+    return [entry for index, entry in enumerate(entries) if first_entries[entry.short_ids or index] is entry]
 
 
-def is_empty(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, at: datetime
+def is_agenda_empty(
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, now: datetime
 ) -> bool:
     """Return whether a planned meeting has no agenda items.
 
@@ -80,133 +80,143 @@ def is_empty(
     """
     if agenda_items.list_for_meeting(tx, meeting.id):
         return False
-    context = _context(registry, tx, group, meeting, at)
+    context = _make_summary_context(registry, tx, group, meeting, now)
     reported = (
         entry
-        for section in (SummarySection.OPEN, SummarySection.TOPICS)
-        for entry in _gathered(registry, context, section)
+        for section in (SummarySection.OPEN, SummarySection.AGENDA_ITEMS)
+        for entry in _list_reported_business(registry, context, section)
     )
-    return next(reported, None) is None and not agenda_items.left_over(tx, group.id)
+    return next(reported, None) is None and not agenda_items.list_carried_over(tx, group.id)
 
 
-def _context(
-    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, at: datetime
+def _make_summary_context(
+    registry: Registry[UnitOfWork], tx: UnitOfWork, group: Group, meeting: Meeting, now: datetime
 ) -> SummaryContext[UnitOfWork]:
-    since = max([at - LATELY, *(previous.starts_at for previous in meetings.list_past(tx, group.id, 1))])
-    until = next_time(meeting, group.zone, meeting.starts_at) or meeting.starts_at + AHEAD
+    since = max(
+        [now - MAX_LOOKBACK, *(previous.starts_at for previous in meetings.list_past(tx, group.id, 1))]
+    )
+    until = (
+        find_next_start(meeting, group.timezone, meeting.starts_at) or meeting.starts_at + ANNOUNCEMENT_LEAD
+    )
     return SummaryContext(
-        registry=registry, tx=tx, now=at, group=group, since=since, until=until, coordinates=False
+        registry=registry, tx=tx, now=now, group=group, since=since, until=until, is_coordinator=False
     )
 
 
-def is_known(ctx: CommandContext[UnitOfWork], about: str, added_at: datetime | None) -> bool:
+def is_item_visible(ctx: CommandContext[UnitOfWork], short_ids: str, added_at: datetime | None) -> bool:
     """Return whether the caller may see an agenda item.
 
     An item about entities is visible if they all are. Otherwise it depends on when the item was added,
     which may have been for an earlier meeting.
     """
-    if about:
-        return all(visibility.shows_id(ctx, short_id) for short_id in about.split())
-    return added_at is None or added_at >= ctx.begins
+    if short_ids:
+        return all(visibility.is_id_visible(ctx, short_id) for short_id in short_ids.split())
+    return added_at is None or added_at >= ctx.visible_since
 
 
-def as_known(ctx: CommandContext[UnitOfWork], topic: AgendaItem) -> AgendaItem:
+def redact_item(ctx: CommandContext[UnitOfWork], item: AgendaItem) -> AgendaItem:
     """Return an agenda item as the caller may see it. A hidden item keeps only its number."""
-    if is_known(ctx, topic.about, topic.added_at):
-        return topic
-    return topic.model_copy(update={"is_hidden": True, "short_ids": "", "raised_by": 0})
+    if is_item_visible(ctx, item.short_ids, item.added_at):
+        return item
+    return item.model_copy(update={"is_hidden": True, "short_ids": "", "raised_by": 0})
 
 
-def words_for(ctx: CommandContext[UnitOfWork], point: Point) -> LazyText:
+def format_visible_entry(ctx: CommandContext[UnitOfWork], entry: AgendaEntry) -> LazyText:
     """Return an agenda entry's text, or a placeholder if the caller may not see it."""
-    added_at = point.topic.added_at if point.topic else None
-    return point.words if is_known(ctx, point.about, added_at) else cards.NOT_PUBLIC
+    added_at = entry.item.added_at if entry.item else None
+    return entry.text if is_item_visible(ctx, entry.short_ids, added_at) else cards.HIDDEN_ITEM_TEXT
 
 
-def _added(added: Iterable[AgendaItem]) -> Iterator[Point]:
-    for item in added:
-        yield Point(cards.topic(item), item)
+def _make_entries(items: Iterable[AgendaItem]) -> Iterator[AgendaEntry]:
+    for item in items:
+        yield AgendaEntry(cards.format_agenda_item(item), item)
 
 
-def _gathered(
+def _list_reported_business(
     registry: Registry[UnitOfWork], context: SummaryContext[UnitOfWork], section: SummarySection
-) -> Iterator[Point]:
+) -> Iterator[AgendaEntry]:
     """Yield the business that features report, except what can wait until the following meeting."""
     for item in registry.list_summary_items(section, context):
-        if item.about and item.at <= context.until:
-            yield Point(cards.to_settle(item), title=item.title, about=item.about)
+        if item.agenda_ids and item.timestamp <= context.until:
+            yield AgendaEntry(cards.format_reported_item(item), title=item.title, short_ids=item.agenda_ids)
 
 
-def fix(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
+def freeze_agenda(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
     """Store and number the agenda as the meeting begins, and take up its first item."""
     tx, position = ctx.tx, 0
-    for position, entry in enumerate(list_agenda_items(ctx.registry, tx, group, meeting, ctx.now), 1):
-        if entry.topic is not None:
-            row = tx.get_one(TopicRow, entry.topic.id)
+    for position, entry in enumerate(list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now), 1):
+        if entry.item is not None:
+            row = tx.get_one(AgendaItemRow, entry.item.id)
         else:
-            row = TopicRow(group_id=group.id, meeting_id=meeting.id, title=entry.title, about=entry.about)
-        row.place, row.meeting_id = position, meeting.id
+            row = AgendaItemRow(
+                group_id=group.id, meeting_id=meeting.id, title=entry.title, short_ids=entry.short_ids
+            )
+        row.position, row.meeting_id = position, meeting.id
         tx.add(row)
-    tx.add(TopicRow(group_id=group.id, meeting_id=meeting.id, place=position + 1))
+    tx.add(AgendaItemRow(group_id=group.id, meeting_id=meeting.id, position=position + 1))
     first, *_ = agenda_items.list_for_meeting(tx, meeting.id)
-    tx.get_one(TopicRow, first.id).taken_at = ctx.now
+    tx.get_one(AgendaItemRow, first.id).taken_at = ctx.now
 
 
-def running(of_meeting: Sequence[AgendaItem]) -> AgendaItem | None:
+def find_current_item(items: Sequence[AgendaItem]) -> AgendaItem | None:
     """Return the agenda item that was taken up last, or None if none has been."""
-    taken = [item for item in of_meeting if item.taken_at is not None]
-    return max(taken, key=lambda item: (item.taken_at, item.place), default=None)
+    taken = [item for item in items if item.taken_at is not None]
+    return max(taken, key=lambda item: (item.taken_at, item.position), default=None)
 
 
-def must_fit(known: Sequence[AgendaItem], text: str) -> None:
+def validate_new_item(items: Sequence[AgendaItem], text: str) -> None:
     """Check that the agenda is not full and has no item with the same text."""
-    if sum(item.raised_by != 0 for item in known) >= MOST:
-        raise CommandError(Text("The agenda is full: it has {most} topics. Plan another meeting.", most=MOST))
-    if any(item.text.casefold() == text.casefold() for item in known):
+    if sum(item.raised_by != 0 for item in items) >= MAX_AGENDA_ITEMS:
+        raise CommandError(
+            Text("The agenda is full: it has {most} topics. Plan another meeting.", most=MAX_AGENDA_ITEMS)
+        )
+    if any(item.text.casefold() == text.casefold() for item in items):
         raise invalid_argument("text", Text("“{topic}” is on the agenda already.", topic=text))
 
 
-def add_topic(ctx: CommandContext[UnitOfWork], command: AddAgendaItem) -> Reply:
+def add_agenda_item(ctx: CommandContext[UnitOfWork], command: AddAgendaItem) -> Reply:
     """Add an item to the agenda.
 
     During the meeting it goes before any other business, unless that has already been taken up.
     """
     tx, meeting = ctx.tx, command.meeting
-    may_add(ctx, meeting)
+    require_can_add_item(ctx, meeting)
     items = agenda_items.list_for_meeting(tx, meeting.id)
-    must_fit(items, command.text)
-    position, other_business = 0, next((item for item in items if item.is_last), None)
+    validate_new_item(items, command.text)
+    position, other_business = 0, next((item for item in items if item.is_other_business), None)
     if (
         other_business is not None and other_business.taken_at is not None
     ):  # Notes on any other business keep their position.
-        position = items[-1].place + 1
+        position = items[-1].position + 1
     elif other_business is not None:
-        position = other_business.place
-        tx.get_one(TopicRow, other_business.id).place = position + 1
+        position = other_business.position
+        tx.get_one(AgendaItemRow, other_business.id).position = position + 1
     seq = audit.log_event(ctx, "meeting.topic", meeting, text=command.text)
     tx.add(
-        TopicRow(
+        AgendaItemRow(
             group_id=meeting.group_id,
             meeting_id=meeting.id,
-            place=position,
+            position=position,
             raised_by=ctx.membership.number,
             text_seq=seq,
             minutes=command.minutes,
         )
     )
     meetings.refresh_card(tx, meeting)
-    outbox.refresh_cards(tx, meetings.EVENT, meeting.key)
-    return Reply(cards.topic_added(command.text))
+    outbox.refresh_cards(tx, meetings.MEETING_EVENT_KIND, meeting.key)
+    return Reply(cards.render_item_added(command.text))
 
 
-def make_agenda_view(tx: UnitOfWork, group: Group, meeting: Meeting, points: Sequence[Point]) -> cards.Agenda:
+def make_agenda_view(
+    tx: UnitOfWork, group: Group, meeting: Meeting, entries: Sequence[AgendaEntry]
+) -> cards.AgendaView:
     """Collect everything that is shown about a planned meeting."""
-    return cards.Agenda(
+    return cards.AgendaView(
         meeting=meeting,
-        group=group.name,
-        topics=[entry.words for entry in points],
-        minutes=sum(entry.topic.minutes for entry in points if entry.topic),
-        facilitates=facilitators(tx, meeting),
-        answers=meetings.list_attendance(tx, meeting.id),
-        why_changed=agenda_items.why_changed(tx, meeting),
+        group_name=group.name,
+        items=[entry.text for entry in entries],
+        allotted_minutes=sum(entry.item.minutes for entry in entries if entry.item),
+        facilitator_names=list_facilitator_names(tx, meeting),
+        rsvps=meetings.list_attendance(tx, meeting.id),
+        change_reason=agenda_items.get_change_reason(tx, meeting),
     )

@@ -19,7 +19,7 @@ from bot.i18n import (
     ShortDay,
     Text,
     TextArg,
-    with_each,
+    map_args,
 )
 from bot.models.interactions import Reply
 from bot.rendering.reply_json import deserialize_reply, serialize_reply
@@ -29,21 +29,27 @@ from storage.meetings import minutes as approved_minutes
 from storage.meetings.meetings import Meeting
 from storage.session import UnitOfWork
 
-_MARK: Final = "\x02"
+_PLACEHOLDER_PREFIX: Final = "\x02"
 """A control character, which users cannot type."""
-_NAME: Final = "name"
+_NAME_FIELD: Final = "name"
 
 
-def dated(parts: Sequence[LazyText]) -> tuple[LazyText, ...]:
+def expand_dates(parts: Sequence[LazyText]) -> tuple[LazyText, ...]:
     """Replace short and relative dates by full ones, since "Thu 7 Jan" is ambiguous a year later."""
 
     def expand(arg: TextArg) -> TextArg:
-        return LongDate(arg.at) if isinstance(arg, RelativeTime | ShortDateTime | ShortDay | DueDate) else arg
+        return (
+            LongDate(arg.instant)
+            if isinstance(arg, RelativeTime | ShortDateTime | ShortDay | DueDate)
+            else arg
+        )
 
-    return tuple(with_each(part, expand) for part in parts)
+    return tuple(map_args(part, expand) for part in parts)
 
 
-def keep(tx: UnitOfWork, meeting: Meeting, parts: Sequence[LazyText], for_others: Sequence[LazyText]) -> None:
+def save_approved_minutes(
+    tx: UnitOfWork, meeting: Meeting, parts: Sequence[LazyText], public_parts: Sequence[LazyText]
+) -> None:
     """Store the members' and the public version of the minutes, with placeholders for personal values."""
     texts: set[str] = set()
 
@@ -52,41 +58,43 @@ def keep(tx: UnitOfWork, meeting: Meeting, parts: Sequence[LazyText], for_others
         return arg
 
     for part in parts:
-        with_each(part, collect)
+        map_args(part, collect)
     placeholders = {
-        name: f"{_MARK}{_NAME} {number}" for number, name in audit.names(tx, meeting.group_id).items() if name
+        name: f"{_PLACEHOLDER_PREFIX}{_NAME_FIELD} {number}"
+        for number, name in audit.get_participant_names(tx, meeting.group_id).items()
+        if name
     }
     for item in agenda_items.list_for_meeting(tx, meeting.id):
         if item.text_seq:
-            placeholders[item.text] = f"{_MARK}text {item.text_seq}"
-    for personal in audit.openings(tx, meeting.group_id, meeting.began_seq):
+            placeholders[item.text] = f"{_PLACEHOLDER_PREFIX}text {item.text_seq}"
+    for personal in audit.iter_personal_values(tx, meeting.group_id, meeting.began_seq):
         if personal.value in texts:
-            placeholders[personal.value] = f"{_MARK}{personal.field} {personal.seq}"
+            placeholders[personal.value] = f"{_PLACEHOLDER_PREFIX}{personal.field} {personal.seq}"
 
     def to_placeholder(arg: TextArg) -> TextArg:
         return placeholders.get(arg, arg) if isinstance(arg, str) else arg
 
     def serialize(version: Sequence[LazyText]) -> str:
-        return serialize_reply(Reply(tuple(Paragraph(with_each(part, to_placeholder)) for part in version)))
+        return serialize_reply(Reply(tuple(Paragraph(map_args(part, to_placeholder)) for part in version)))
 
-    approved_minutes.add(tx, meeting.id, serialize(parts), serialize(for_others))
+    approved_minutes.add_minutes(tx, meeting.id, serialize(parts), serialize(public_parts))
 
 
-def read(tx: UnitOfWork, meeting: Meeting, *, is_member: bool) -> tuple[LazyText, ...]:
+def load_approved_minutes(tx: UnitOfWork, meeting: Meeting, *, is_member: bool) -> tuple[LazyText, ...]:
     """Return the parts of the approved minutes, or an empty tuple if there are none."""
-    minutes = approved_minutes.of_meeting(tx, meeting.id) if meeting.approved_at is not None else None
+    minutes = approved_minutes.find_minutes(tx, meeting.id) if meeting.approved_at is not None else None
     if minutes is None:
         return ()
 
     def resolve(arg: TextArg) -> TextArg:
-        if not isinstance(arg, str) or not arg.startswith(_MARK):
+        if not isinstance(arg, str) or not arg.startswith(_PLACEHOLDER_PREFIX):
             return arg
-        field, _, number = arg.removeprefix(_MARK).partition(" ")
-        if field == _NAME:
-            return audit.name_of(tx, meeting.group_id, int(number)) or Text("Somebody")
+        field, _, number = arg.removeprefix(_PLACEHOLDER_PREFIX).partition(" ")
+        if field == _NAME_FIELD:
+            return audit.find_participant_name(tx, meeting.group_id, int(number)) or Text("Somebody")
         return audit.find_personal_value(tx, meeting.group_id, int(number), field) or Text(
             "(the text was erased)"
         )
 
-    blocks = deserialize_reply(minutes.text if is_member else minutes.for_others).blocks
-    return tuple(with_each(block.text, resolve) for block in blocks if isinstance(block, Paragraph))
+    blocks = deserialize_reply(minutes.text if is_member else minutes.public_text).blocks
+    return tuple(map_args(block.text, resolve) for block in blocks if isinstance(block, Paragraph))

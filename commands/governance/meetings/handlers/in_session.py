@@ -8,10 +8,10 @@ from bot.framework.context import CommandContext
 from bot.i18n import Text, join_and
 from bot.models.members import Group
 from commands.governance.meetings.handlers import agenda
-from commands.governance.meetings.permissions import make_meeting_over_error, must_run
-from commands.governance.meetings.rules.speaking_order import floor_of
-from commands.governance.meetings.rules.timing import GRACE
-from commands.governance.meetings.views.in_session import Running
+from commands.governance.meetings.permissions import make_meeting_over_error, require_in_session
+from commands.governance.meetings.rules.speaking_order import make_speaker_queue
+from commands.governance.meetings.rules.timing import ADJOURNMENT_GRACE
+from commands.governance.meetings.views.in_session import SessionView
 from storage.groups import groups
 from storage.meetings import agenda_items, meetings, speakers
 from storage.meetings.meetings import Meeting
@@ -25,12 +25,12 @@ def get_current_meeting(ctx: CommandContext[UnitOfWork], named: Meeting | None) 
         CommandError: The named meeting is not in progress. Without a name, none or several are.
     """
     if named is not None:
-        must_run(ctx, named)
+        require_in_session(ctx, named)
         return named
-    running = meetings.running(ctx.tx, ctx.group.id)
+    running = meetings.list_running(ctx.tx, ctx.group.id)
     if not running:
-        for last in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.begins):
-            if last.ended_at is not None and ctx.now - last.ended_at < GRACE:
+        for last in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.visible_since):
+            if last.ended_at is not None and ctx.now - last.ended_at < ADJOURNMENT_GRACE:
                 raise make_meeting_over_error(ctx, last)
         raise CommandError(
             Text("No meeting runs now."),
@@ -40,29 +40,31 @@ def get_current_meeting(ctx: CommandContext[UnitOfWork], named: Meeting | None) 
         raise CommandError(
             Text(
                 "Several meetings run. Name one: {ids}.",
-                ids=join_and(*(meeting.short for meeting in running)),
+                ids=join_and(*(meeting.short_id for meeting in running)),
             )
         )
     return running[0]
 
 
-def read_running(tx: UnitOfWork, group: Group, meeting: Meeting) -> Running:
+def load_session(tx: UnitOfWork, group: Group, meeting: Meeting) -> SessionView:
     """Load the current agenda item, attendance count and speaker queue of a meeting in progress."""
     items = agenda_items.list_for_meeting(tx, meeting.id)
-    item = agenda.running(items)
+    item = agenda.find_current_item(items)
     assert item is not None, "the first one is taken at the beginning"
-    order = groups.get_row(tx, group.id).speakers
-    return Running(
+    order = groups.get_group_row(tx, group.id).speaker_order
+    return SessionView(
         meeting=meeting,
-        group=group.name,
-        topics=items,
-        topic=item,
-        here=sum(attendee.here_at is not None for attendee in meetings.list_attendance(tx, meeting.id)),
-        floor=floor_of(speakers.of_meeting(tx, meeting.id), order, item.place),
+        group_name=group.name,
+        items=items,
+        current_item=item,
+        present_count=sum(
+            attendee.arrived_at is not None for attendee in meetings.list_attendance(tx, meeting.id)
+        ),
+        queue=make_speaker_queue(speakers.list_speeches(tx, meeting.id), order, item.position),
     )
 
 
 def render_chair_controls(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
     """Render the current item, the speakers and the buttons that the chair sees after each action."""
     on_web = ctx.is_page or ctx.tx.capabilities.get(ctx.request.channel).has_pages
-    return read_running(ctx.tx, ctx.group, meeting).chair(on_web=on_web)
+    return load_session(ctx.tx, ctx.group, meeting).render_controls(on_web=on_web)

@@ -14,12 +14,19 @@ from bot.framework import hooks, visibility
 from bot.framework.context import CommandContext
 from bot.framework.registry import Registry
 from bot.i18n import LazyText
-from commands.governance.meetings.commands import Answer
+from commands.governance.meetings.commands import RsvpResponse
 from commands.governance.meetings.handlers import agenda, approval
-from commands.governance.meetings.lookup import turn_of
-from commands.governance.meetings.models import MOVED, NOTED, OVER, RESTORED, SPOKE, STRUCK
+from commands.governance.meetings.lookup import find_facilitator_turn
+from commands.governance.meetings.models import (
+    ADJOURNED_KIND,
+    FLOOR_GIVEN_KIND,
+    ITEM_TAKEN_UP_KIND,
+    NOTE_ADDED_KIND,
+    NOTE_RESTORED_KIND,
+    NOTE_STRUCK_KIND,
+)
 from commands.governance.meetings.views import minutes_text as views
-from commands.governance.meetings.views.minutes_text import Happened, Minutes
+from commands.governance.meetings.views.minutes_text import MinuteEntry, MinutesView
 from storage import audit
 from storage.meetings import agenda_items, meetings, speakers
 from storage.meetings.agenda_items import AgendaItem, MinuteNote
@@ -27,84 +34,101 @@ from storage.meetings.meetings import Attendance, Meeting
 from storage.members import memberships, people
 from storage.session import UnitOfWork
 
-AT_ONCE: Final = 1000
+BATCH_SIZE: Final = 1000
 """Audit entries that are read in one query."""
-_NEVER: Final = 2**31 - 2
+_MAX_SEQ: Final = 2**31 - 2
 
 
-def read_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Meeting) -> Minutes:
+def compile_minutes(registry: Registry[UnitOfWork], tx: UnitOfWork, meeting: Meeting) -> MinutesView:
     """Compile a meeting's complete, current minutes. Use `compile_visible_minutes` to show them to a caller."""
-    items, entries = agenda_items.list_for_meeting(tx, meeting.id), [*_entries(tx, meeting)]
+    items, entries = agenda_items.list_for_meeting(tx, meeting.id), [*_iter_audit_entries(tx, meeting)]
     attendees = meetings.list_attendance(tx, meeting.id)
-    present = [attendee for attendee in attendees if attendee.here_at]
-    meeting_entries = [entry for entry in entries if entry.subject == meeting.short]
-    acting_chairs = {entry.by for entry in meeting_entries if entry.kind in (MOVED, SPOKE, OVER) and entry.by}
-    turn = turn_of(tx, meeting)
+    present = [attendee for attendee in attendees if attendee.arrived_at]
+    meeting_entries = [entry for entry in entries if entry.subject == meeting.short_id]
+    acting_chairs = {
+        entry.actor
+        for entry in meeting_entries
+        if entry.kind in (ITEM_TAKEN_UP_KIND, FLOOR_GIVEN_KIND, ADJOURNED_KIND) and entry.actor
+    }
+    turn = find_facilitator_turn(tx, meeting)
     chairs = acting_chairs or {assignee.participant for assignee in (turn.holders if turn else ())}
-    is_chaired = any(entry.kind in (MOVED, OVER) and entry.by for entry in meeting_entries)
+    is_chaired = any(
+        entry.kind in (ITEM_TAKEN_UP_KIND, ADJOURNED_KIND) and entry.actor for entry in meeting_entries
+    )
     # If nobody took up an item, the current one is unknown, so everything counts as any other business.
-    first_position = next(item.place for item in items if is_chaired or item.is_last)
+    first_position = next(item.position for item in items if is_chaired or item.is_other_business)
     members = next(
-        (_facts(entry.body).get("members") for entry in reversed(meeting_entries) if entry.kind == OVER), None
+        (
+            _parse_facts(entry.body).get("members")
+            for entry in reversed(meeting_entries)
+            if entry.kind == ADJOURNED_KIND
+        ),
+        None,
     )
-    return Minutes(
+    return MinutesView(
         meeting=meeting,
-        group=people.get_group(tx, meeting.group_id).name,
-        topics=items,
-        is_led=is_chaired,
+        group_name=people.get_group(tx, meeting.group_id).name,
+        items=items,
+        is_chaired=is_chaired,
         ended_at=meeting.ended_at
-        if any(entry.kind == OVER and entry.by for entry in meeting_entries)
+        if any(entry.kind == ADJOURNED_KIND and entry.actor for entry in meeting_entries)
         else None,
-        happened=[*_happened(registry, tx, meeting, items, entries, first_position, present)],
-        there=present,
-        excused=_excused(tx, meeting, attendees),
-        members=members or memberships.count_members(tx, meeting.group_id),
-        facilitated=[attendee for attendee in present if attendee.participant in chairs],
+        entries=[*_list_minute_lines(registry, tx, meeting, items, entries, first_position, present)],
+        attendees=present,
+        apologies=_list_apologies(tx, meeting, attendees),
+        member_count=members or memberships.count_members(tx, meeting.group_id),
+        chairs=[attendee for attendee in present if attendee.participant in chairs],
     )
 
 
-def minutes_for(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Minutes:
+def compile_visible_minutes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> MinutesView:
     """Compile the minutes as the caller may see them. Only members see who sent apologies."""
-    minutes, is_member = read_minutes(ctx.registry, ctx.tx, meeting), ctx.membership_or_none is not None
+    minutes, is_member = compile_minutes(ctx.registry, ctx.tx, meeting), ctx.membership_or_none is not None
     return replace(
         minutes,
-        topics=[agenda.as_known(ctx, item) for item in minutes.topics],
-        happened=[
-            line for line in minutes.happened if not line.about or visibility.shows_id(ctx, line.about)
+        items=[agenda.redact_item(ctx, item) for item in minutes.items],
+        entries=[
+            line
+            for line in minutes.entries
+            if not line.short_id or visibility.is_id_visible(ctx, line.short_id)
         ],
-        excused=minutes.excused if is_member else (),
-        approved=approval.read(ctx.tx, meeting, is_member=is_member),
+        apologies=minutes.apologies if is_member else (),
+        approved_parts=approval.load_approved_minutes(ctx.tx, meeting, is_member=is_member),
     )
 
 
-def _entries(tx: UnitOfWork, meeting: Meeting) -> Iterator[audit.AuditEntry]:
-    after, before = meeting.began_seq, (meeting.ended_seq or _NEVER) + 1
-    while batch := audit.between(tx, meeting.group_id, after, before, AT_ONCE):
+def _iter_audit_entries(tx: UnitOfWork, meeting: Meeting) -> Iterator[audit.AuditEntry]:
+    after, before = meeting.began_seq, (meeting.ended_seq or _MAX_SEQ) + 1
+    while batch := audit.list_between(tx, meeting.group_id, after, before, BATCH_SIZE):
         yield from batch
         after = batch[-1].seq
 
 
-def _excused(tx: UnitOfWork, meeting: Meeting, answers: Sequence[Attendance]) -> list[str]:
+def _list_apologies(tx: UnitOfWork, meeting: Meeting, attendees: Sequence[Attendance]) -> list[str]:
     """List the names of those who sent apologies or were away, and did not attend."""
     away = (
         memberships.find_member(tx, membership_id)
-        for membership_id in memberships.away_now(tx, meeting.group_id, meeting.starts_at)
+        for membership_id in memberships.get_current_absences(tx, meeting.group_id, meeting.starts_at)
     )
     names = {member.number: member.name for member in away if member}
-    names |= {attendee.participant: attendee.name for attendee in answers if attendee.answer == Answer.CANNOT}
-    present = {attendee.participant for attendee in answers if attendee.here_at}
+    names |= {
+        attendee.participant: attendee.name
+        for attendee in attendees
+        if attendee.rsvp == RsvpResponse.APOLOGIES
+    }
+    present = {attendee.participant for attendee in attendees if attendee.arrived_at}
     return sorted((name for number, name in names.items() if number not in present), key=str.casefold)
 
 
-def _happened(
+def _list_minute_lines(
     registry: Registry[UnitOfWork],
     tx: UnitOfWork,
     meeting: Meeting,
-    known: Sequence[AgendaItem],
+    items: Sequence[AgendaItem],
     entries: Sequence[audit.AuditEntry],
-    running: int,
-    there: Sequence[Attendance],
-) -> Iterator[Happened]:
+    current_position: int,
+    attendees: Sequence[Attendance],
+) -> Iterator[MinuteEntry]:
     """Yield the lines of the minutes, each assigned to an agenda item.
 
     A line belongs to the item about its entity, or else to the item under discussion when the entity first
@@ -115,64 +139,70 @@ def _happened(
         for by_kind in registry.get_hooks(hooks.minutes_lines)
         for kind, make_line in by_kind.items()
     }
-    positions = {short_id: item.place for item in known for short_id in item.about.split() if item.taken_at}
-    present = {attendee.participant for attendee in there}
+    positions = {
+        short_id: item.position for item in items for short_id in item.short_ids.split() if item.taken_at
+    }
+    present = {attendee.participant for attendee in attendees}
     speeches = iter(
         sorted(
-            (speech for speech in speakers.of_meeting(tx, meeting.id) if speech.turn),
-            key=lambda speech: speech.turn,
+            (speech for speech in speakers.list_speeches(tx, meeting.id) if speech.speaking_order),
+            key=lambda speech: speech.speaking_order,
         )
     )
-    notes = {note.seq: (note, text) for note, text in _notes(tx, meeting)}
+    notes = {note.seq: (note, text) for note, text in _format_notes(tx, meeting)}
     for entry in entries:
-        if entry.kind == MOVED and entry.subject == meeting.short:
-            running = _facts(entry.body)["topic"]
-        elif entry.kind == SPOKE and entry.subject == meeting.short:
-            if (speech := next(speeches, None)) and speech.is_order:
-                yield Happened(running, views.point_of_order(speech.name))
+        if entry.kind == ITEM_TAKEN_UP_KIND and entry.subject == meeting.short_id:
+            current_position = _parse_facts(entry.body)["topic"]
+        elif entry.kind == FLOOR_GIVEN_KIND and entry.subject == meeting.short_id:
+            if (speech := next(speeches, None)) and speech.is_point_of_order:
+                yield MinuteEntry(current_position, views.format_point_of_order(speech.name))
         elif entry.seq in notes:
-            yield Happened(_facts(entry.body).get("topic", running), notes.pop(entry.seq)[1])
+            yield MinuteEntry(
+                _parse_facts(entry.body).get("topic", current_position), notes.pop(entry.seq)[1]
+            )
         elif entry.kind in line_makers:
-            name = audit.name_of(tx, meeting.group_id, entry.by or 0) or ""
+            name = audit.find_participant_name(tx, meeting.group_id, entry.actor or 0) or ""
             line = line_makers[entry.kind](tx, meeting.group_id, entry.subject, name)
             if line is None:
                 continue
-            if entry.by in present or not present:
-                positions.setdefault(line.about, running)
-            yield Happened(positions.get(line.about, views.ELSEWHERE), line.text, line.about, line.result)
+            if entry.actor in present or not present:
+                positions.setdefault(line.short_id, current_position)
+            yield MinuteEntry(
+                positions.get(line.short_id, views.NO_AGENDA_ITEM), line.text, line.short_id, line.output
+            )
     for note, text in notes.values():
-        yield Happened(_facts(note.body).get("topic", running), text)
+        yield MinuteEntry(_parse_facts(note.body).get("topic", current_position), text)
 
 
-def _notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote, LazyText]]:
+def _format_notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote, LazyText]]:
     """Yield each note with its line in the minutes. Notes added after adjournment are corrections."""
-    struck = struck_notes(tx, meeting)
-    for number, note in enumerate(notes_of(tx, meeting), 1):
+    struck = get_note_strikes(tx, meeting)
+    for number, note in enumerate(list_meeting_notes(tx, meeting), 1):
         if note.seq in struck:
-            yield note, views.struck(number, note, struck[note.seq])
+            yield note, views.format_struck_note(number, note, struck[note.seq])
         else:
-            yield note, views.note(number, note, is_correction=0 < meeting.ended_seq < note.seq)
+            yield note, views.format_note(number, note, is_correction=0 < meeting.ended_seq < note.seq)
 
 
-def notes_of(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:
+def list_meeting_notes(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:
     """List a meeting's notes in order, including struck ones. Users refer to a note by its position."""
-    return agenda_items.notes(tx, meeting.group_id, meeting.short, NOTED)
+    return agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, NOTE_ADDED_KIND)
 
 
-def struck_notes(tx: UnitOfWork, meeting: Meeting) -> dict[int, MinuteNote]:
+def get_note_strikes(tx: UnitOfWork, meeting: Meeting) -> dict[int, MinuteNote]:
     """Map the audit sequence number of each struck note to the entry that says who struck it and why."""
     struck, restored = (
         {
-            _facts(entry.body)["note"]: entry
-            for entry in agenda_items.notes(tx, meeting.group_id, meeting.short, kind)
+            _parse_facts(entry.body)["note"]: entry
+            for entry in agenda_items.list_minute_notes(tx, meeting.group_id, meeting.short_id, kind)
         }
-        for kind in (STRUCK, RESTORED)
+        for kind in (NOTE_STRUCK_KIND, NOTE_RESTORED_KIND)
     )
     return {
         seq: entry for seq, entry in struck.items() if seq not in restored or restored[seq].seq < entry.seq
     }
 
 
-def _facts(body: str) -> dict[str, Any]:
+def _parse_facts(body: str) -> dict[str, Any]:
     facts: dict[str, Any] = json.loads(body).get("facts", {})
     return facts

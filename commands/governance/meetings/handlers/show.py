@@ -13,115 +13,138 @@ from bot.framework.context import CommandContext
 from bot.i18n import Bold, Text
 from bot.models.interactions import Reply
 from bot.rendering.phrases import join_lines
-from commands.governance.meetings.commands import TOPIC, Latest, List, Part, Show
+from commands.governance.meetings.commands import (
+    MAX_ITEM_LENGTH,
+    ListMeetings,
+    MinutesFormat,
+    ShowLatestMinutes,
+    ShowMeeting,
+)
 from commands.governance.meetings.handlers import agenda, web_pages
 from commands.governance.meetings.handlers.agenda import make_agenda_view
-from commands.governance.meetings.handlers.in_session import read_running, render_chair_controls
-from commands.governance.meetings.handlers.minutes import minutes_for, notes_of, struck_notes
-from commands.governance.meetings.handlers.notes import to_strike
-from commands.governance.meetings.permissions import changes, is_chair
+from commands.governance.meetings.handlers.in_session import load_session, render_chair_controls
+from commands.governance.meetings.handlers.minutes import (
+    compile_visible_minutes,
+    get_note_strikes,
+    list_meeting_notes,
+)
+from commands.governance.meetings.handlers.notes import get_strikable_notes
+from commands.governance.meetings.permissions import can_manage_meeting, is_chair
 from commands.governance.meetings.views import cards, minutes_text
 from storage.meetings import agenda_items, meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
 from storage.session import UnitOfWork
 
-ON_PAGE = 20
-LAST_NOTES = 5
-TITLE = Text("Meeting")
+PAGE_SIZE = 20
+MAX_RECENT_NOTES = 5
+MODAL_TITLE = Text("Meeting")
 """The title of the modal on Slack. The chair gets a message instead, so as to see the channel beside it."""
 
 
-def next_one(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def show_next_meeting(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Show the current or next meeting for `/meet` without arguments, or return None if there is none."""
     upcoming = (
-        meetings.list_upcoming(ctx.tx, ctx.group.id, 1) if ctx.group_or_none and not ctx.is_outside else []
+        meetings.list_upcoming(ctx.tx, ctx.group.id, 1) if ctx.group_or_none and not ctx.is_outsider else []
     )
-    return show(ctx, Show(meeting=upcoming[0])) if upcoming else None
+    return show_meeting(ctx, ShowMeeting(meeting=upcoming[0])) if upcoming else None
 
 
-def latest(ctx: CommandContext[UnitOfWork], command: Latest) -> Reply:
+def show_latest_minutes(ctx: CommandContext[UnitOfWork], command: ShowLatestMinutes) -> Reply:
     """Show the minutes of the most recent meeting."""
-    for meeting in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.begins):
-        return show(ctx, Show(meeting=meeting))
+    for meeting in meetings.list_past(ctx.tx, ctx.group.id, 1, since=ctx.visible_since):
+        return show_meeting(ctx, ShowMeeting(meeting=meeting))
     raise CommandError(Text("There are no minutes yet. They come when a meeting ends."))
 
 
-def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+def show_meeting(ctx: CommandContext[UnitOfWork], command: ShowMeeting) -> Reply:
     """Show a meeting's agenda, current state, minutes or cancellation, depending on its status."""
-    reply = _shown(ctx, command)
-    is_its_page = ctx.is_page and command.part is not Part.TEXT
-    return replace(reply, entry=web_pages.entry(ctx, command.meeting)) if is_its_page else reply
+    reply = _render_meeting(ctx, command)
+    is_its_page = ctx.is_page and command.part is not MinutesFormat.TEXT
+    return (
+        replace(reply, list_item=web_pages.render_page_item(ctx, command.meeting)) if is_its_page else reply
+    )
 
 
-def _shown(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+def _render_meeting(ctx: CommandContext[UnitOfWork], command: ShowMeeting) -> Reply:
     tx, meeting, group = ctx.tx, command.meeting, ctx.group
     is_member = ctx.membership_or_none is not None
     if meeting.state == MeetingStatus.ENDED:
-        minutes = minutes_for(ctx, meeting)
-        if command.part is Part.TEXT:
-            return Reply((Quote(minutes.text(), copied=True),), window=TITLE)
+        minutes = compile_visible_minutes(ctx, meeting)
+        if command.part is MinutesFormat.TEXT:
+            return Reply((Quote(minutes.format_text(), is_copyable=True),), modal_title=MODAL_TITLE)
         edit_buttons: Sequence[Button] = ()
         if is_member and meeting.approved_at is None:
-            was_present = any(attendee.participant == ctx.membership.number for attendee in minutes.there)
-            edit_buttons = minutes_text.changes(
-                meeting, was_there=was_present, strikes=bool(to_strike(ctx, meeting))
+            was_present = any(attendee.participant == ctx.membership.number for attendee in minutes.attendees)
+            edit_buttons = minutes_text.make_correction_buttons(
+                meeting, was_present=was_present, can_strike=bool(get_strikable_notes(ctx, meeting))
             )
         if ctx.is_page:
-            return Reply(web_pages.of_minutes(ctx, minutes, edit_buttons))
-        return Reply(minutes.page(is_member=is_member, own=edit_buttons), window=TITLE)
+            return Reply(web_pages.render_minutes_page(ctx, minutes, edit_buttons))
+        return Reply(
+            minutes.render_details(is_member=is_member, edit_buttons=edit_buttons), modal_title=MODAL_TITLE
+        )
     if meeting.state == MeetingStatus.CANCELLED:
-        again = (cards.plan_again(meeting),) if changes(ctx, meeting) else ()
-        reason = agenda_items.why_changed(tx, meeting)
-        blocks = cards.cancelled_card(meeting, group.name, reason, *again, cards.all_meetings(meeting))
-        return Reply(blocks, window=TITLE)
+        again = (cards.make_schedule_again_button(meeting),) if can_manage_meeting(ctx, meeting) else ()
+        reason = agenda_items.get_change_reason(tx, meeting)
+        blocks = cards.render_canceled_card(
+            meeting, group.name, reason, *again, cards.make_list_button(meeting)
+        )
+        return Reply(blocks, modal_title=MODAL_TITLE)
     if meeting.state == MeetingStatus.RUNNING and is_chair(ctx, meeting):
-        return Reply((*render_chair_controls(ctx, meeting), *_latest_notes(ctx, meeting)))
+        return Reply((*render_chair_controls(ctx, meeting), *_render_recent_notes(ctx, meeting)))
     if meeting.state == MeetingStatus.RUNNING:
-        session = read_running(tx, group, meeting)
-        items = [agenda.as_known(ctx, item) for item in session.topics]
-        session = replace(session, topics=items, topic=agenda.as_known(ctx, session.topic))
-        return Reply((*session.details(is_member=is_member), *_latest_notes(ctx, meeting)), window=TITLE)
-    entries = agenda.list_agenda_items(ctx.registry, tx, group, meeting, ctx.now)
-    entries = [replace(entry, words=agenda.words_for(ctx, entry)) for entry in entries]
-    can_manage, own_number = changes(ctx, meeting), ctx.membership.number if is_member else None
-    can_remove = any(entry.topic and (can_manage or entry.topic.raised_by == own_number) for entry in entries)
-    blocks = make_agenda_view(tx, group, meeting, entries).details(
-        is_member=is_member, changes=can_manage, removes=can_remove
+        session = load_session(tx, group, meeting)
+        items = [agenda.redact_item(ctx, item) for item in session.items]
+        session = replace(session, items=items, current_item=agenda.redact_item(ctx, session.current_item))
+        return Reply(
+            (*session.render_details(is_member=is_member), *_render_recent_notes(ctx, meeting)),
+            modal_title=MODAL_TITLE,
+        )
+    entries = agenda.list_agenda_entries(ctx.registry, tx, group, meeting, ctx.now)
+    entries = [replace(entry, text=agenda.format_visible_entry(ctx, entry)) for entry in entries]
+    can_manage, own_number = can_manage_meeting(ctx, meeting), ctx.membership.number if is_member else None
+    can_remove = any(entry.item and (can_manage or entry.item.raised_by == own_number) for entry in entries)
+    blocks = make_agenda_view(tx, group, meeting, entries).render_details(
+        is_member=is_member, can_manage=can_manage, can_remove=can_remove
     )
-    return Reply(blocks, window=TITLE)
+    return Reply(blocks, modal_title=MODAL_TITLE)
 
 
-def _latest_notes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
+def _render_recent_notes(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> tuple[Block, ...]:
     """Show members the latest notes, so that these can be corrected while everyone is present."""
     if ctx.membership_or_none is None:
         return ()
-    struck = struck_notes(ctx.tx, meeting)
-    notes = [(n, note) for n, note in enumerate(notes_of(ctx.tx, meeting), 1) if note.seq not in struck]
-    lines = [Text("{n}. {topic}", n=n, topic=note.text[:TOPIC]) for n, note in notes[-LAST_NOTES:]]
+    struck = get_note_strikes(ctx.tx, meeting)
+    notes = [
+        (n, note) for n, note in enumerate(list_meeting_notes(ctx.tx, meeting), 1) if note.seq not in struck
+    ]
+    lines = [
+        Text("{n}. {topic}", n=n, topic=note.text[:MAX_ITEM_LENGTH]) for n, note in notes[-MAX_RECENT_NOTES:]
+    ]
     if not lines:
         return ()
-    strike = cards.button(meeting, Text("Strike note"), "meeting strike")
+    strike = cards.make_meeting_button(meeting, Text("Strike note"), "meeting strike")
     paragraph = Paragraph(join_lines(Text("{title}", title=Bold(Text("Latest notes"))), *lines))
-    return (paragraph, ButtonRow((strike,))) if to_strike(ctx, meeting) else (paragraph,)
+    return (paragraph, ButtonRow((strike,))) if get_strikable_notes(ctx, meeting) else (paragraph,)
 
 
-def list_meetings(ctx: CommandContext[UnitOfWork], command: List) -> Reply:
+def list_meetings(ctx: CommandContext[UnitOfWork], command: ListMeetings) -> Reply:
     """Show a page of the group's upcoming, past and cancelled meetings."""
-    tx, group, offset = ctx.tx, ctx.group, (command.page - 1) * ON_PAGE
-    upcoming = meetings.list_upcoming(tx, group.id, ON_PAGE) if command.page == 1 else []
-    upcoming = [meeting for meeting in upcoming if meeting.planned_at >= ctx.begins]
-    past = meetings.list_past(tx, group.id, ON_PAGE + 1, offset, ctx.begins)
-    cancelled = meetings.cancelled(tx, group.id, ON_PAGE + 1, offset, ctx.begins)
+    tx, group, offset = ctx.tx, ctx.group, (command.page - 1) * PAGE_SIZE
+    upcoming = meetings.list_upcoming(tx, group.id, PAGE_SIZE) if command.page == 1 else []
+    upcoming = [meeting for meeting in upcoming if meeting.planned_at >= ctx.visible_since]
+    past = meetings.list_past(tx, group.id, PAGE_SIZE + 1, offset, ctx.visible_since)
+    cancelled = meetings.list_cancelled(tx, group.id, PAGE_SIZE + 1, offset, ctx.visible_since)
     next_page = None
-    if max(len(past), len(cancelled)) > ON_PAGE:
-        next_page = make_next_page_button(Text("Earlier meetings"), List.path, group.id, command.page)
+    if max(len(past), len(cancelled)) > PAGE_SIZE:
+        next_page = make_next_page_button(Text("Earlier meetings"), ListMeetings.path, group.id, command.page)
     return Reply(
-        cards.listed(
+        cards.render_meeting_list(
             group,
             upcoming,
-            past[:ON_PAGE],
-            cancelled[:ON_PAGE],
-            on_page=partial(web_pages.entry, ctx) if ctx.is_page else None,
-            following=next_page,
+            past[:PAGE_SIZE],
+            cancelled[:PAGE_SIZE],
+            render_page_item=partial(web_pages.render_page_item, ctx) if ctx.is_page else None,
+            next_page=next_page,
         )
     )

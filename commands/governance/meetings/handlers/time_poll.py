@@ -7,68 +7,76 @@ from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from typing import Final
 
-from bot.dates.parser import NIGHT
+from bot.dates.parser import SMALL_HOURS_PATTERN
 from bot.dates.predicates import is_date
-from bot.dates.rrule import Freq
+from bot.dates.rrule import Frequency
 from bot.dates.time_ranges import TimeRange
 from bot.dates.timezones import get_timezone, local_to_utc
 from bot.errors import invalid_argument
 from bot.framework.context import CommandContext
 from bot.i18n import Code, ShortDateTime, Text
-from bot.i18n.catalog import translate
+from bot.i18n.catalog import translate_text
 from bot.models.interactions import Reply
-from bot.parse.schedule import Schedule
-from bot.parse.urls import invalid_url_text, is_public_url
+from bot.parse.schedule import ParsedSchedule
+from bot.parse.urls import format_invalid_url, is_public_url
 from commands.governance.meetings.commands import ScheduleMeeting
 from commands.polls.api import opening
-from storage.meetings.meetings import TimeSearch
+from storage.meetings.meetings import SchedulingPoll
 from storage.session import UnitOfWork
 
-MOST: Final = 25
+MAX_TIME_OPTIONS: Final = 25
 """The number of times that a scheduling poll can offer."""
-ASKED = Text("When do we meet?")
+DEFAULT_QUESTION = Text("When do we meet?")
 
 
-def must_have_hour(ctx: CommandContext[UnitOfWork], schedule: Schedule) -> None:
+def validate_start_time(ctx: CommandContext[UnitOfWork], schedule: ParsedSchedule) -> None:
     """Check that a schedule has an unambiguous time of day, and recurs at most daily."""
-    if schedule.rhythm is not None and schedule.rhythm.parts.freq is Freq.HOURLY:
+    if schedule.recurrence is not None and schedule.recurrence.rrule.freq is Frequency.HOURLY:
         raise invalid_argument("when", Text("A meeting comes once a day at most."))
-    if re.search(rf" {NIGHT}$", schedule.typed):  # `tomorrow 2:30`
-        candidates = (schedule.due + timedelta(hours=12), schedule.due)
+    if re.search(rf" {SMALL_HOURS_PATTERN}$", schedule.text):  # `tomorrow 2:30`
+        candidates = (schedule.due_at + timedelta(hours=12), schedule.due_at)
         choices = (
-            (Text("{at}", at=ShortDateTime(start)), str(TimeRange(start.isoformat(), schedule.minutes)))
+            (
+                Text("{at}", at=ShortDateTime(start)),
+                str(TimeRange(start.isoformat(), schedule.duration_minutes)),
+            )
             for start in candidates
         )
         raise invalid_argument(
-            "when", Text("Which one do you mean?"), *([] if schedule.rhythm else choices), edits=True
+            "when",
+            Text("Which one do you mean?"),
+            *([] if schedule.recurrence else choices),
+            offers_edit=True,
         )
-    if not schedule.exact:
-        _must_be_one_moment(ctx, schedule.due)
-        if not is_date(f"{schedule.typed} 14:00"):  # `in the morning`, `next week`
-            start = ShortDateTime(schedule.due)
+    if not schedule.has_time:
+        _require_unambiguous_time(ctx, schedule.due_at)
+        if not is_date(f"{schedule.text} 14:00"):  # `in the morning`, `next week`
+            start = ShortDateTime(schedule.due_at)
             raise invalid_argument(
                 "when",
                 Text("Do you mean {day}?", day=start),
-                (Text("{at}", at=start), schedule.due.isoformat()),
-                edits=True,
+                (Text("{at}", at=start), schedule.due_at.isoformat()),
+                offers_edit=True,
             )
-        example = Code(Text("{day} 14:00", day=schedule.typed))
+        example = Code(Text("{day} 14:00", day=schedule.text))
         raise invalid_argument(
             "when", Text("At what time does it begin? Such as {example}.", example=example)
         )
 
 
-def _must_be_one_moment(ctx: CommandContext[UnitOfWork], due: datetime) -> None:
+def _require_unambiguous_time(ctx: CommandContext[UnitOfWork], due_at: datetime) -> None:
     """Reject a local time that occurs twice, in the night when clocks are set back."""
-    local = due.astimezone(get_timezone(ctx.locale.zone)).replace(tzinfo=None)
-    instants = [local_to_utc(local, ctx.locale.zone, second=second) for second in (False, True)]
+    local = due_at.astimezone(get_timezone(ctx.locale.timezone)).replace(tzinfo=None)
+    instants = [
+        local_to_utc(local, ctx.locale.timezone, second_occurrence=second) for second in (False, True)
+    ]
     if instants[0] != instants[1]:
         first, second = (f"{instant:%Y-%m-%dT%H:%MZ}" for instant in instants)
         text = Text("Clocks show {hour} twice that night. Which one do you mean?", hour=f"{local:%H:%M}")
         raise invalid_argument("when", text, (Text("The first"), first), (Text("The second"), second))
 
 
-def times_to_choose(ctx: CommandContext[UnitOfWork], typed: Sequence[Schedule]) -> Sequence[date]:
+def list_time_options(ctx: CommandContext[UnitOfWork], schedules: Sequence[ParsedSchedule]) -> Sequence[date]:
     """List the distinct options of a scheduling poll in chronological order.
 
     A day without a time takes that of the next option, as in `thursday or friday 14:00`. If none has a
@@ -77,45 +85,49 @@ def times_to_choose(ctx: CommandContext[UnitOfWork], typed: Sequence[Schedule]) 
     Raises:
         CommandError: An option recurs, the last one lacks a time that others have, or there are too many.
     """
-    if any(schedule.rhythm for schedule in typed):
+    if any(schedule.recurrence for schedule in schedules):
         raise invalid_argument("when", Text("To choose from several times, leave out those that come again."))
-    timezone, times, hour = ctx.locale.zone, set[date](), None
-    are_days = not any(schedule.exact for schedule in typed)
-    for schedule in reversed(typed):
-        local = schedule.due.astimezone(get_timezone(timezone))
+    timezone, times, hour = ctx.locale.timezone, set[date](), None
+    are_days = not any(schedule.has_time for schedule in schedules)
+    for schedule in reversed(schedules):
+        local = schedule.due_at.astimezone(get_timezone(timezone))
         if are_days:
             times.add(local.date())
             continue
         if hour is None:
-            must_have_hour(ctx, schedule)
-        hour = local.time() if schedule.exact else hour
+            validate_start_time(ctx, schedule)
+        hour = local.time() if schedule.has_time else hour
         times.add(local_to_utc(datetime.combine(local.date(), hour or local.time()), timezone))
-    if len(times) > MOST:
-        raise invalid_argument("when", Text("People can choose from {most} times at most.", most=MOST))
+    if len(times) > MAX_TIME_OPTIONS:
+        raise invalid_argument(
+            "when", Text("People can choose from {most} times at most.", most=MAX_TIME_OPTIONS)
+        )
     return sorted(times)
 
 
-def ask_members(ctx: CommandContext[UnitOfWork], command: ScheduleMeeting, times: Sequence[date]) -> Reply:
+def open_scheduling_poll(
+    ctx: CommandContext[UnitOfWork], command: ScheduleMeeting, times: Sequence[date]
+) -> Reply:
     """Open a poll to choose the time, and store the meeting's other details until it ends."""
-    question = command.about_ or translate(ASKED.source, ctx.group.language)
-    poll_key, reply = opening.find_time(ctx, question, times)
-    scheduling_poll = TimeSearch(
-        poll=poll_key,
+    question = command.about_ or translate_text(DEFAULT_QUESTION.source, ctx.group.language)
+    poll_key, reply = opening.open_availability_poll(ctx, question, times)
+    scheduling_poll = SchedulingPoll(
+        poll_key=poll_key,
         group_id=ctx.group.id,
-        about=command.about_,
+        title=command.about_,
         link=command.link,
-        lasts=command.lasts,
+        duration_minutes=command.lasts,
     )
     ctx.tx.add(scheduling_poll)
     return reply
 
 
-def title_of(question: str) -> str:
+def derive_meeting_title(question: str) -> str:
     """Return a poll's text as a meeting title ("Budget call"), or "" for a question ("When do we meet?")."""
     return "" if question.rstrip().endswith(("?", "？", "؟")) else question
 
 
-def check_link(link: str) -> None:
+def validate_meeting_link(link: str) -> None:
     """Check that a link is a public URL. Text that does not look like a URL is accepted as a room."""
     if ("://" in link or link.casefold().startswith(("http", "www."))) and not is_public_url(link):
-        raise invalid_argument("link", invalid_url_text())
+        raise invalid_argument("link", format_invalid_url())

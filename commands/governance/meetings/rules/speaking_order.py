@@ -16,31 +16,31 @@ from bot.models.members import SpeakerOrder
 from storage.meetings.speakers import Speech
 
 
-class Reason(Enum):
+class PriorityReason(Enum):
     """Why a speaker is next although others are waiting."""
 
-    ORDER = "they raise a point of order"
-    FIRST = "they asked first"
-    NEW = "they have not spoken"
-    GROUP_NEW = "their stakeholder group has not spoken"
-    GROUP_LESS = "their stakeholder group has spoken less often"
-    NAMED = "they were next already"
+    POINT_OF_ORDER = "they raise a point of order"
+    ASKED_FIRST = "they asked first"
+    NOT_YET_HEARD = "they have not spoken"
+    GROUP_NOT_YET_HEARD = "their stakeholder group has not spoken"
+    GROUP_HEARD_LESS = "their stakeholder group has spoken less often"
+    ALREADY_ANNOUNCED = "they were next already"
 
 
 @frozen
-class Floor:
+class SpeakerQueue:
     """The current speaker, and those who are waiting in speaking order."""
 
-    speaks: Speech | None
+    current: Speech | None
     """The last person who was given the floor on the current agenda item."""
     waiting: Sequence[Speech]
-    reason: Reason | None
+    reason: PriorityReason | None
     """Why the first in the queue is next. None if fewer than two are waiting."""
-    turns: int
+    speech_count: int
     """How often the floor has been given in this meeting."""
 
 
-def floor_of(speeches: Sequence[Speech], order: SpeakerOrder, topic: int) -> Floor:
+def make_speaker_queue(speeches: Sequence[Speech], order: SpeakerOrder, item_position: int) -> SpeakerQueue:
     """Order the pending requests to speak.
 
     Args:
@@ -48,8 +48,8 @@ def floor_of(speeches: Sequence[Speech], order: SpeakerOrder, topic: int) -> Flo
         order: The group's setting for the order of speakers.
         item_position: The position of the current agenda item.
     """
-    delivered = [speech for speech in speeches if speech.turn]
-    heard = Counter(_marks(delivered))
+    delivered = [speech for speech in speeches if speech.speaking_order]
+    heard = Counter(_list_counter_keys(delivered))
 
     def priority(speech: Speech) -> tuple[bool, int]:
         """Return the priority, lowest first. Those ahead in the queue count as having spoken."""
@@ -57,35 +57,42 @@ def floor_of(speeches: Sequence[Speech], order: SpeakerOrder, topic: int) -> Flo
 
     def sort_key(speech: Speech) -> tuple[object, ...]:
         fair = priority(speech) if order is SpeakerOrder.FAIR else ()
-        return (False, speech.id) if speech.is_order else (True, not speech.is_next, *fair, speech.id)
+        return (
+            (False, speech.id) if speech.is_point_of_order else (True, not speech.is_next, *fair, speech.id)
+        )
 
-    pending, waiting = [speech for speech in speeches if not speech.turn], list[Speech]()
-    reason = _reason(min(pending, key=sort_key), pending[0], priority) if len(pending) > 1 else None
+    pending, waiting = [speech for speech in speeches if not speech.speaking_order], list[Speech]()
+    reason = _explain_priority(min(pending, key=sort_key), pending[0], priority) if len(pending) > 1 else None
     while pending:
         waiting.append(min(pending, key=sort_key))
         pending.remove(waiting[-1])
-        heard.update(_marks(waiting[-1:]))
-    last = max(delivered, key=lambda speech: speech.turn, default=None)
-    current = last if last is not None and last.topic == topic else None
-    return Floor(current, waiting, reason, last.turn if last else 0)
+        heard.update(_list_counter_keys(waiting[-1:]))
+    last = max(delivered, key=lambda speech: speech.speaking_order, default=None)
+    current = last if last is not None and last.agenda_position == item_position else None
+    return SpeakerQueue(current, waiting, reason, last.speaking_order if last else 0)
 
 
-def _marks(speeches: Sequence[Speech]) -> list[int | str]:
+def _list_counter_keys(speeches: Sequence[Speech]) -> list[int | str]:
     """List the participant and stakeholder group of each speech. "" stands for no stakeholder group."""
     return [
-        key for speech in speeches if not speech.is_order for key in (speech.participant, speech.stakeholder)
+        key
+        for speech in speeches
+        if not speech.is_point_of_order
+        for key in (speech.participant, speech.stakeholder)
     ]
 
 
-def _reason(first: Speech, asked_first: Speech, place: Callable[[Speech], tuple[bool, int]]) -> Reason:
+def _explain_priority(
+    first: Speech, asked_first: Speech, priority: Callable[[Speech], tuple[bool, int]]
+) -> PriorityReason:
     """Return the reason to give to the person who asked first."""
-    own, other = place(first), place(asked_first)
-    if first.is_order:
-        return Reason.ORDER
+    own, other = priority(first), priority(asked_first)
+    if first.is_point_of_order:
+        return PriorityReason.POINT_OF_ORDER
     if first is asked_first:
-        return Reason.FIRST
+        return PriorityReason.ASKED_FIRST
     if own >= other:
-        return Reason.NAMED
+        return PriorityReason.ALREADY_ANNOUNCED
     if own[0] < other[0]:
-        return Reason.NEW
-    return Reason.GROUP_LESS if own[1] else Reason.GROUP_NEW
+        return PriorityReason.NOT_YET_HEARD
+    return PriorityReason.GROUP_HEARD_LESS if own[1] else PriorityReason.GROUP_NOT_YET_HEARD

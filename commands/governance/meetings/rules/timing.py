@@ -8,22 +8,22 @@ from typing import Final
 from bot.dates.recurrence import Recurrence, find_next_occurrence
 from storage.meetings.meetings import Meeting, MeetingStatus
 
-AHEAD: Final = timedelta(days=7)
+ANNOUNCEMENT_LEAD: Final = timedelta(days=7)
 """How long before the start the card with the agenda is posted."""
-SOON: Final = timedelta(minutes=10)
+FINAL_REMINDER_LEAD: Final = timedelta(minutes=10)
 """How long before the start the card is reposted with the link."""
-GRACE: Final = timedelta(minutes=30)
+ADJOURNMENT_GRACE: Final = timedelta(minutes=30)
 """How long after its planned end a meeting is adjourned automatically."""
-OBJECTING: Final = timedelta(days=14)
+CORRECTION_PERIOD: Final = timedelta(days=14)
 """How long the minutes can be corrected, unless the next meeting begins earlier."""
 
 
-def next_time(meeting: Meeting, zone: str, after: datetime) -> datetime | None:
+def find_next_start(meeting: Meeting, timezone: str, after: datetime) -> datetime | None:
     """Return when the next meeting of the series starts, or None if the meeting does not recur."""
-    if not meeting.rhythm:
+    if not meeting.recurrence:
         return None
     return find_next_occurrence(
-        Recurrence(meeting.rhythm), zone, max(after, meeting.starts_at), meeting.anchor
+        Recurrence(meeting.recurrence), timezone, max(after, meeting.starts_at), meeting.anchor
     )
 
 
@@ -31,17 +31,21 @@ def find_automatic_end(meeting: Meeting) -> datetime | None:
     """Return when a meeting ends if nobody adjourns it, or None if it has not begun."""
     if meeting.began_at is None:
         return None
-    return max(meeting.began_at, meeting.starts_at) + timedelta(minutes=meeting.lasts) + GRACE
+    return (
+        max(meeting.began_at, meeting.starts_at)
+        + timedelta(minutes=meeting.duration_minutes)
+        + ADJOURNMENT_GRACE
+    )
 
 
-def next_step(meeting: Meeting) -> datetime | None:
+def find_next_transition(meeting: Meeting) -> datetime | None:
     """Return when the meeting is next announced, begun, adjourned or approved, or None if never."""
     match meeting.state:
         case MeetingStatus.PLANNED:
-            return meeting.starts_at if meeting.is_posted else meeting.starts_at - AHEAD
+            return meeting.starts_at if meeting.is_posted else meeting.starts_at - ANNOUNCEMENT_LEAD
         case MeetingStatus.RUNNING:
             return find_automatic_end(meeting)
         case MeetingStatus.ENDED if meeting.ended_at is not None and meeting.approved_at is None:
-            return meeting.ended_at + OBJECTING
+            return meeting.ended_at + CORRECTION_PERIOD
         case _:
             return None

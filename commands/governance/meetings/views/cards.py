@@ -25,11 +25,21 @@ from bot.framework.inbox import InboxItem
 from bot.framework.summaries import SummaryItem
 from bot.framework.undo import render_ended
 from bot.frozen import frozen
-from bot.i18n import Bold, LazyText, Plural, RelativeTime, ShortDateTime, ShortDay, Text, join_and, verbatim
+from bot.i18n import (
+    Bold,
+    LazyText,
+    Plural,
+    RelativeTime,
+    ShortDateTime,
+    ShortDay,
+    Text,
+    join_and,
+    verbatim_text,
+)
 from bot.models.calendar_event import CalendarEvent
 from bot.models.members import Group
 from bot.rendering.phrases import (
-    and_who_facilitates,
+    append_facilitators,
     end_sentence,
     join_lines,
     name_or_erased,
@@ -37,194 +47,204 @@ from bot.rendering.phrases import (
     with_group_name,
     with_label,
 )
-from commands.governance.meetings.commands import USUAL, Answer
+from commands.governance.meetings.commands import DEFAULT_DURATION_MINUTES, RsvpResponse
 from storage.meetings.agenda_items import AgendaItem
 from storage.meetings.meetings import Attendance, Meeting, MeetingSnapshot, MeetingStatus, OwnMeeting
 
-SHOWN = 4
+MAX_CARD_ITEMS = 4
 """Agenda items that are shown on the card."""
-MOST_PICKED = 24
+MAX_MENU_MEETINGS = 24
 """Meetings that a menu offers."""
-_SHORT = 60
+_MAX_PREFILL_LENGTH = 60
 """The longest value that a button carries to prefill a form."""
-ANYTHING_ELSE = Text("Anything else")
-NOT_PUBLIC = Text("Something from before the group was public")
+OTHER_BUSINESS_TEXT = Text("Anything else")
+HIDDEN_ITEM_TEXT = Text("Something from before the group was public")
 
 
-def button(meeting: Meeting, label: LazyText, path: str, **values: str) -> Button:
+def make_meeting_button(meeting: Meeting, label: LazyText, path: str, **values: str) -> Button:
     """Make a button that runs a command on this meeting."""
     return blocks.make_button(label, path, meeting.group_id, meeting=meeting.key, **values)
 
 
-def come(meeting: Meeting, label: LazyText, answer: Answer) -> Button:
+def make_rsvp_button(meeting: Meeting, label: LazyText, response: RsvpResponse) -> Button:
     """Make a button that sends an RSVP or records presence."""
-    return button(meeting, label, "meeting come", answer=answer.value)
+    return make_meeting_button(meeting, label, "meeting come", answer=response.value)
 
 
-def details(meeting: Meeting) -> Button:
+def make_details_button(meeting: Meeting) -> Button:
     """Make the button that shows a meeting's details."""
-    return button(meeting, Text("Details"), "meeting show")
+    return make_meeting_button(meeting, Text("Details"), "meeting show")
 
 
-def add_topic(meeting: Meeting) -> Button:
+def make_add_item_button(meeting: Meeting) -> Button:
     """Make the button that adds an agenda item."""
-    return button(meeting, Text("Add topic"), "meeting topic")
+    return make_meeting_button(meeting, Text("Add topic"), "meeting topic")
 
 
-def _edit(meeting: Meeting) -> Button:
-    return button(meeting, Text("Edit"), "meeting edit", window="yes")
+def _make_edit_button(meeting: Meeting) -> Button:
+    return make_meeting_button(meeting, Text("Edit"), "meeting edit", window="yes")
 
 
-def undo_of(meeting: Meeting, path: str, **values: str) -> tuple[Button, ...]:
+def make_undo_via_command(meeting: Meeting, path: str, **values: str) -> tuple[Button, ...]:
     """Make an Undo button that runs the inverse command on this meeting."""
-    return make_inverse_buttons(path, *button(meeting, Text(""), path, **values).values)
+    return make_inverse_buttons(path, *make_meeting_button(meeting, Text(""), path, **values).values)
 
 
-def plan_again(meeting: Meeting, earlier: MeetingSnapshot | None = None) -> Button:
+def make_schedule_again_button(meeting: Meeting, earlier: MeetingSnapshot | None = None) -> Button:
     """Make a button that plans a meeting with the same title and link, or with its `earlier` ones."""
     source = earlier or meeting
-    return _plan(Text("Plan again"), meeting.group_id, about=source.about, link=source.link)
+    return _make_schedule_button(Text("Plan again"), meeting.group_id, about=source.title, link=source.link)
 
 
-def _plan(label: LazyText, group_id: int, **values: str) -> Button:
+def _make_schedule_button(label: LazyText, group_id: int, **values: str) -> Button:
     """Make a button that opens the scheduling form, prefilled with the values that fit its payload."""
-    prefilled = {name: value for name, value in values.items() if 0 < len(value) <= _SHORT}
+    prefilled = {name: value for name, value in values.items() if 0 < len(value) <= _MAX_PREFILL_LENGTH}
     return blocks.make_button(label, "meeting open", group_id, **prefilled, window="yes")
 
 
-def which_hour(group_id: int, day: datetime, about: str, link: str) -> tuple[Block, ...]:
+def render_time_question(group_id: int, day: datetime, title: str, link: str) -> tuple[Block, ...]:
     """Render the question at what time a meeting starts on a day, which is given in UTC."""
-    schedule_button = _plan(Text("Plan meeting"), group_id, when=f"{day:%Y-%m-%d}", about=about, link=link)
+    schedule_button = _make_schedule_button(
+        Text("Plan meeting"), group_id, when=f"{day:%Y-%m-%d}", about=title, link=link
+    )
     return Paragraph(
         Text("At what time does the meeting begin on {day}?", day=ShortDay(day, "UTC"))
     ), ButtonRow((schedule_button,))
 
 
-def title(meeting: Meeting, group: str) -> LazyText:
+def format_meeting_title(meeting: Meeting, group_name: str) -> LazyText:
     """Format a meeting's title, or a default one with the group's name."""
-    return verbatim(meeting.about) if meeting.about else Text("{group} meets", group=group)
+    return verbatim_text(meeting.title) if meeting.title else Text("{group} meets", group=group_name)
 
 
-def meets(meeting: Meeting, group: str) -> LazyText:
+def format_title_and_time(meeting: Meeting, group_name: str) -> LazyText:
     """Format a meeting's title and start as one sentence."""
     starts = RelativeTime(meeting.starts_at)
-    if meeting.about:
-        return Text("{about}, {starts}.", about=meeting.about, starts=starts)
-    return Text("{group} meets {starts}.", group=group, starts=starts)
+    if meeting.title:
+        return Text("{about}, {starts}.", about=meeting.title, starts=starts)
+    return Text("{group} meets {starts}.", group=group_name, starts=starts)
 
 
-def in_menu(meeting: Meeting) -> LazyText:
+def format_menu_label(meeting: Meeting) -> LazyText:
     """Format a meeting's short id, title and start for a menu."""
     starts = ShortDateTime(meeting.starts_at)
-    if meeting.about:
-        return Text("{id} {about}, {starts}", id=meeting.short, about=meeting.about, starts=starts)
-    return Text("{id} {starts}", id=meeting.short, starts=starts)
+    if meeting.title:
+        return Text("{id} {about}, {starts}", id=meeting.short_id, about=meeting.title, starts=starts)
+    return Text("{id} {starts}", id=meeting.short_id, starts=starts)
 
 
 # Scheduling
 
 
-def _clash(beside: Meeting | None) -> Iterator[Block]:
-    if beside is not None:
-        yield Paragraph(Text("{other} is at the same time.", other=beside.about or beside.short))
+def _render_overlap_warning(overlap: Meeting | None) -> Iterator[Block]:
+    if overlap is not None:
+        yield Paragraph(Text("{other} is at the same time.", other=overlap.title or overlap.short_id))
 
 
-def planned(meeting: Meeting, group: str, beside: Meeting | None) -> tuple[Block, ...]:
+def render_scheduled(meeting: Meeting, group_name: str, overlap: Meeting | None) -> tuple[Block, ...]:
     """Render the confirmation that a meeting is scheduled, with a warning if it overlaps another."""
     note: LazyText = Text("It is in the calendar.")
     if not meeting.is_posted:
         note = Text("It is in the calendar. The agenda comes a week before.")
-    if meeting.rhythm:
-        note = Text("It comes {rhythm}. {more}", rhythm=Recurrence(meeting.rhythm).words(), more=note)
-    cancel = button(meeting, Text(""), "meeting cancel", series="yes")
-    buttons = (*make_inverse_buttons(cancel.path, *cancel.values), _edit(meeting), add_topic(meeting))
-    state = StatusLine(Text("Planned:"), meets(meeting, group))
-    length = (Paragraph(_lasts(meeting)),) if meeting.lasts != USUAL else ()
-    return state, *length, *_clash(beside), Paragraph(note), ButtonRow(buttons)
+    if meeting.recurrence:
+        note = Text("It comes {rhythm}. {more}", rhythm=Recurrence(meeting.recurrence).describe(), more=note)
+    cancel = make_meeting_button(meeting, Text(""), "meeting cancel", series="yes")
+    buttons = (
+        *make_inverse_buttons(cancel.path, *cancel.values),
+        _make_edit_button(meeting),
+        make_add_item_button(meeting),
+    )
+    state = StatusLine(Text("Planned:"), format_title_and_time(meeting, group_name))
+    length = (
+        (Paragraph(_format_duration(meeting)),)
+        if meeting.duration_minutes != DEFAULT_DURATION_MINUTES
+        else ()
+    )
+    return state, *length, *_render_overlap_warning(overlap), Paragraph(note), ButtonRow(buttons)
 
 
-def edited(
+def render_edited(
     before: MeetingSnapshot,
     meeting: Meeting,
-    group: str,
+    group_name: str,
     reason: str,
-    asked: int,
-    beside: Meeting | None,
+    notified_count: int,
+    overlap: Meeting | None,
     undo: Sequence[Button],
 ) -> tuple[Block, ...]:
     """Render the confirmation of an edit. `notified_count` is how many people are asked to respond again."""
     notes: list[LazyText] = []
     if before.starts_at != meeting.starts_at:
         notes.append(Text("It was {starts}.", starts=ShortDateTime(before.starts_at)))
-    if before.lasts != meeting.lasts:
-        notes.append(_lasts(meeting))
-    if before.rhythm != meeting.rhythm:
-        recurrence = Recurrence(meeting.rhythm).words()
+    if before.duration_minutes != meeting.duration_minutes:
+        notes.append(_format_duration(meeting))
+    if before.recurrence != meeting.recurrence:
+        recurrence = Recurrence(meeting.recurrence).describe()
         notes.append(
             Text("It comes {rhythm}. {more}", rhythm=recurrence, more=Text("It is in the calendar."))
         )
-    if asked:
-        notes.append(Plural("{n} person is asked again.", "{n} people are asked again.", n=asked))
-    confirmation = render_ended(Text("Changed:"), meets(meeting, group), reason)
-    return *confirmation, *_clash(beside), *map(Paragraph, notes), ButtonRow(tuple(undo))
+    if notified_count:
+        notes.append(Plural("{n} person is asked again.", "{n} people are asked again.", n=notified_count))
+    confirmation = render_ended(Text("Changed:"), format_title_and_time(meeting, group_name), reason)
+    return *confirmation, *_render_overlap_warning(overlap), *map(Paragraph, notes), ButtonRow(tuple(undo))
 
 
-def _lasts(meeting: Meeting) -> LazyText:
-    return Plural("It lasts {n} minute.", "It lasts {n} minutes.", n=meeting.lasts)
+def _format_duration(meeting: Meeting) -> LazyText:
+    return Plural("It lasts {n} minute.", "It lasts {n} minutes.", n=meeting.duration_minutes)
 
 
-def ask_whether_cancelled(meeting: Meeting, group: str) -> LazyText:
+def format_cancel_question(meeting: Meeting, group_name: str) -> LazyText:
     """Format the question that confirms a cancellation."""
-    return Text("Cancel this meeting? {meeting}", meeting=meets(meeting, group))
+    return Text("Cancel this meeting? {meeting}", meeting=format_title_and_time(meeting, group_name))
 
 
-def cancelled(
-    meeting: Meeting, group: str, following: Meeting | None, reason: str, undo: Sequence[Button]
+def render_canceled(
+    meeting: Meeting, group_name: str, next_meeting: Meeting | None, reason: str, undo: Sequence[Button]
 ) -> tuple[Block, ...]:
     """Render the confirmation of a cancellation, with the next meeting of the series if there is one."""
-    confirmed = render_ended(Text("Cancelled:"), meets(meeting, group), reason)
-    if following is None:
-        return *confirmed, ButtonRow((*undo, plan_again(meeting)))
-    stop = button(following, Text("Cancel that, too"), "meeting cancel", series="yes")
-    upcoming = Paragraph(Text("The next one is {starts}.", starts=ShortDateTime(following.starts_at)))
+    confirmed = render_ended(Text("Cancelled:"), format_title_and_time(meeting, group_name), reason)
+    if next_meeting is None:
+        return *confirmed, ButtonRow((*undo, make_schedule_again_button(meeting)))
+    stop = make_meeting_button(next_meeting, Text("Cancel that, too"), "meeting cancel", series="yes")
+    upcoming = Paragraph(Text("The next one is {starts}.", starts=ShortDateTime(next_meeting.starts_at)))
     return *confirmed, upcoming, ButtonRow((*undo, stop))
 
 
 # The agenda
 
 
-def to_settle(item: SummaryItem) -> LazyText:
+def format_reported_item(item: SummaryItem) -> LazyText:
     """Format business that another feature reports as an agenda item."""
     return Text("{title} {text}", title=end_sentence(item.title), text=item.text) if item.title else item.text
 
 
-def name_of(topic: AgendaItem) -> LazyText:
+def format_item_title(item: AgendaItem) -> LazyText:
     """Format an agenda item's title, or a placeholder if it is hidden or erased."""
-    if topic.is_hidden:
-        return NOT_PUBLIC
-    return ANYTHING_ELSE if topic.is_last else text_or_erased(topic.text)
+    if item.is_hidden:
+        return HIDDEN_ITEM_TEXT
+    return OTHER_BUSINESS_TEXT if item.is_other_business else text_or_erased(item.text)
 
 
-def topic(added: AgendaItem) -> LazyText:
+def format_agenda_item(item: AgendaItem) -> LazyText:
     """Format an agenda item with its author and duration, if it has them."""
-    if not added.raised_by:
-        return name_of(added)
-    text, name = end_sentence(added.text) or text_or_erased(""), name_or_erased(added.name)
-    if added.minutes:
-        return Text("{text} From {name}, {n} minutes", text=text, name=name, n=added.minutes)
+    if not item.raised_by:
+        return format_item_title(item)
+    text, name = end_sentence(item.text) or text_or_erased(""), name_or_erased(item.name)
+    if item.minutes:
+        return Text("{text} From {name}, {n} minutes", text=text, name=name, n=item.minutes)
     return Text("{text} From {name}", text=text, name=name)
 
 
-def topic_added(text: str) -> tuple[Block, ...]:
+def render_item_added(text: str) -> tuple[Block, ...]:
     """Render the confirmation that an item is on the agenda."""
-    return (StatusLine(Text("On the agenda:"), verbatim(text)),)
+    return (StatusLine(Text("On the agenda:"), verbatim_text(text)),)
 
 
-def numbered(agenda: Sequence[LazyText], most: int) -> Iterator[Block]:
+def render_numbered_items(agenda: Sequence[LazyText], limit: int) -> Iterator[Block]:
     """Render up to `limit` agenda items as a numbered list, and count the rest."""
     lines: list[LazyText] = [
         Text("{number} {topic}", number=Bold(Text("{n}.", n=number)), topic=item)
-        for number, item in enumerate(agenda[:most], 1)
+        for number, item in enumerate(agenda[:limit], 1)
     ]
     if more := len(agenda) - len(lines):
         lines.append(Plural("And {n} more.", "And {n} more.", n=more))
@@ -233,211 +253,246 @@ def numbered(agenda: Sequence[LazyText], most: int) -> Iterator[Block]:
 
 
 @frozen(kw_only=True)
-class Agenda:
+class AgendaView:
     """What is shown about a meeting that has not begun."""
 
     meeting: Meeting
-    group: str
-    topics: Sequence[LazyText]
-    minutes: int
+    group_name: str
+    items: Sequence[LazyText]
+    allotted_minutes: int
     """The total duration of the items that have one."""
-    facilitates: Sequence[str]
-    answers: Sequence[Attendance]
-    why_changed: str
+    facilitator_names: Sequence[str]
+    rsvps: Sequence[Attendance]
+    change_reason: str
 
-    def _named(self, answer: str) -> list[str]:
-        return [attendee.name for attendee in self.answers if attendee.answer == answer]
+    def _list_names(self, response: str) -> list[str]:
+        return [attendee.name for attendee in self.rsvps if attendee.rsvp == response]
 
     @property
     def has_moved(self) -> bool:
         """Whether anyone has yet to respond since the meeting was moved."""
-        return bool(self._named(""))
+        return bool(self._list_names(""))
 
-    def _when(self, *facilitates: str) -> LazyText:
-        starts, minutes = RelativeTime(self.meeting.starts_at), self.meeting.lasts
+    def _format_time(self, *facilitator_names: str) -> LazyText:
+        starts, minutes = RelativeTime(self.meeting.starts_at), self.meeting.duration_minutes
         when: LazyText = Text("Begins {starts}, {n} minutes.", starts=starts, n=minutes)
         if self.has_moved:
             when = with_label(Text("New time:"), Text("{starts}, {n} minutes.", starts=starts, n=minutes))
-        when = and_who_facilitates(when, facilitates)
+        when = append_facilitators(when, facilitator_names)
         return (
-            join_lines(when, with_label(Text("Changed:"), text_or_erased(self.why_changed)))
-            if self.why_changed
+            join_lines(when, with_label(Text("Changed:"), text_or_erased(self.change_reason)))
+            if self.change_reason
             else when
         )
 
-    def _small(self) -> Footnote:
-        attending, planned = len(self._named(Answer.CAN)), self.meeting.lasts
+    def _render_footnote(self) -> Footnote:
+        attending, planned = len(self._list_names(RsvpResponse.ATTENDING)), self.meeting.duration_minutes
         text: LazyText = (
             Plural("{n} can come.", "{n} can come.", n=attending)
             if attending
             else Text("Nobody has answered yet.")
         )
-        if self.minutes > planned:
+        if self.allotted_minutes > planned:
             text = Text(
-                "{can} {all} minutes planned for {planned}.", can=text, all=self.minutes, planned=planned
+                "{can} {all} minutes planned for {planned}.",
+                can=text,
+                all=self.allotted_minutes,
+                planned=planned,
             )
-        return Footnote(text, self.meeting.short)
+        return Footnote(text, self.meeting.short_id)
 
-    def _answers(self) -> tuple[Button, ...]:
-        attend = come(self.meeting, Text("I can come"), Answer.CAN)
-        return attend, come(self.meeting, Text("I cannot"), Answer.CANNOT)
+    def _make_rsvp_buttons(self) -> tuple[Button, ...]:
+        attend = make_rsvp_button(self.meeting, Text("I can come"), RsvpResponse.ATTENDING)
+        return attend, make_rsvp_button(self.meeting, Text("I cannot"), RsvpResponse.APOLOGIES)
 
-    def card(self, titles: Sequence[LazyText], *, is_soon: bool) -> tuple[Block, ...]:
+    def render_card(self, titles: Sequence[LazyText], *, is_soon: bool) -> tuple[Block, ...]:
         """Render the channel card with the given item titles. It includes the link if `is_soon`."""
         return (
-            Heading(title(self.meeting, self.group)),
-            StatusLine(None, self._when(), Tone.OPEN),
-            *numbered(titles, SHOWN),
-            *(where(self.meeting) if is_soon else ()),
-            ButtonRow((*self._answers(), details(self.meeting))),
-            self._small(),
+            Heading(format_meeting_title(self.meeting, self.group_name)),
+            StatusLine(None, self._format_time(), Tone.OPEN),
+            *render_numbered_items(titles, MAX_CARD_ITEMS),
+            *(render_link(self.meeting) if is_soon else ()),
+            ButtonRow((*self._make_rsvp_buttons(), make_details_button(self.meeting))),
+            self._render_footnote(),
         )
 
-    def details(self, *, is_member: bool, changes: bool, removes: bool) -> tuple[Block, ...]:
+    def render_details(self, *, is_member: bool, can_manage: bool, can_remove: bool) -> tuple[Block, ...]:
         """Render the full agenda with the viewer's buttons. Only members see the link and the RSVPs."""
-        meeting, text = self.meeting, [self._when(*self.facilitates)]
+        meeting, text = self.meeting, [self._format_time(*self.facilitator_names)]
         if is_member and meeting.link:
             text.append(with_label(Text("Where:"), meeting.link))
-        for label, response in ((Text("Can come:"), Answer.CAN), (Text("Cannot:"), Answer.CANNOT)):
-            if is_member and (names := self._named(response)):
+        for label, response in (
+            (Text("Can come:"), RsvpResponse.ATTENDING),
+            (Text("Cannot:"), RsvpResponse.APOLOGIES),
+        ):
+            if is_member and (names := self._list_names(response)):
                 text.append(with_label(label, join_and(*names)))
-        buttons: tuple[Button, ...] = (*self._answers(), add_topic(meeting)) if is_member else ()
+        buttons: tuple[Button, ...] = (
+            (*self._make_rsvp_buttons(), make_add_item_button(meeting)) if is_member else ()
+        )
         buttons += (
-            (button(meeting, Text("Edit topic"), "meeting retopic"), remove_topic(meeting)) if removes else ()
+            (
+                make_meeting_button(meeting, Text("Edit topic"), "meeting retopic"),
+                make_remove_item_button(meeting),
+            )
+            if can_remove
+            else ()
         )
-        if changes:
+        if can_manage:
             text.append(Text("It begins by itself."))
-            cancel = button(meeting, Text("Cancel meeting"), "meeting cancel", window="yes")
-            buttons = (*buttons, _edit(meeting), cancel)
+            cancel = make_meeting_button(meeting, Text("Cancel meeting"), "meeting cancel", window="yes")
+            buttons = (*buttons, _make_edit_button(meeting), cancel)
         return (
-            Heading(title(meeting, self.group)),
+            Heading(format_meeting_title(meeting, self.group_name)),
             Paragraph(join_lines(*text)),
-            *numbered((*self.topics, ANYTHING_ELSE), len(self.topics) + 1),
-            ButtonRow((*buttons, all_meetings(meeting))),
-            self._small(),
+            *render_numbered_items((*self.items, OTHER_BUSINESS_TEXT), len(self.items) + 1),
+            ButtonRow((*buttons, make_list_button(meeting))),
+            self._render_footnote(),
         )
 
 
-def all_meetings(meeting: Meeting) -> Button:
+def make_list_button(meeting: Meeting) -> Button:
     """Make the button that lists the group's meetings."""
     return blocks.make_button(Text("All meetings"), "meeting list", meeting.group_id)
 
 
-def cancelled_card(meeting: Meeting, group: str, reason: str, *buttons: Button) -> tuple[Block, ...]:
+def render_canceled_card(
+    meeting: Meeting, group_name: str, reason: str, *buttons: Button
+) -> tuple[Block, ...]:
     """Render the card of a cancelled meeting. With `buttons`, it also serves as its details."""
     starts = Text("{starts}.", starts=ShortDateTime(meeting.starts_at))
     text = Text("{starts} Reason: {why}", starts=starts, why=text_or_erased(reason)) if reason else starts
     return (
-        Heading(title(meeting, group)),
-        StatusLine(Text("Cancelled."), text, Tone.OVER),
+        Heading(format_meeting_title(meeting, group_name)),
+        StatusLine(Text("Cancelled."), text, Tone.NEUTRAL),
         *([ButtonRow(buttons)] if buttons else []),
-        Footnote(Text("Its topics wait for the next meeting."), meeting.short),
+        Footnote(Text("Its topics wait for the next meeting."), meeting.short_id),
     )
 
 
 # Reminders
 
 
-def changed(meeting: Meeting, group: str, *, is_cancelled: bool) -> LazyText:
+def format_change_notice(meeting: Meeting, group_name: str, *, is_cancelled: bool) -> LazyText:
     """Format the notice that a meeting is cancelled or has a new time."""
     label = Text("Cancelled:") if is_cancelled else Text("New time:")
-    return with_label(label, meets(meeting, group))
+    return with_label(label, format_title_and_time(meeting, group_name))
 
 
-def with_reason(told: LazyText, reason: str) -> LazyText:
+def append_reason(text: LazyText, reason: str) -> LazyText:
     """Append the reason for a change on a new line, if there is one."""
-    return join_lines(told, Text("Reason: {reason}", reason=text_or_erased(reason))) if reason else told
+    return join_lines(text, Text("Reason: {reason}", reason=text_or_erased(reason))) if reason else text
 
 
-def need(own: OwnMeeting, group: str, elsewhere: str, date: CalendarEvent, reason: str) -> InboxItem:
+def render_reminder_item(
+    own_meeting: OwnMeeting, group_name: str, other_group: str, calendar_event: CalendarEvent, reason: str
+) -> InboxItem:
     """Render a meeting for the inbox and the daily message. `reason` is why it was moved or cancelled."""
-    meeting, has_changed = own.meeting, own.answer == ""
-    push = changed(meeting, group, is_cancelled=date.cancelled) if has_changed else meets(meeting, group)
-    text = with_reason(push, reason)
-    if not date.cancelled:
-        text = _with_link(meeting, text)
-    if meeting.about:  # The default title already names the group.
-        text = with_group_name(elsewhere, text)
-    list_item = entry(meeting, group)
+    meeting, has_changed = own_meeting.meeting, own_meeting.rsvp == ""
+    push = (
+        format_change_notice(meeting, group_name, is_cancelled=calendar_event.is_canceled)
+        if has_changed
+        else format_title_and_time(meeting, group_name)
+    )
+    text = append_reason(push, reason)
+    if not calendar_event.is_canceled:
+        text = _append_link(meeting, text)
+    if meeting.title:  # The default title already names the group.
+        text = with_group_name(other_group, text)
+    list_item = render_list_item(meeting, group_name)
     state = (
         with_label(Text("New time:"), list_item.text)
-        if has_changed and not date.cancelled
+        if has_changed and not calendar_event.is_canceled
         else list_item.text
     )
-    state = with_reason(state, reason) if date.cancelled else _with_link(meeting, with_reason(state, reason))
-    attend = come(meeting, Text("I can come"), Answer.CAN)
-    apologize = come(meeting, Text("I cannot"), Answer.CANNOT)
-    buttons = (apologize,) if own.answer == Answer.CAN else (attend, apologize)
+    state = (
+        append_reason(state, reason)
+        if calendar_event.is_canceled
+        else _append_link(meeting, append_reason(state, reason))
+    )
+    attend = make_rsvp_button(meeting, Text("I can come"), RsvpResponse.ATTENDING)
+    apologize = make_rsvp_button(meeting, Text("I cannot"), RsvpResponse.APOLOGIES)
+    buttons = (apologize,) if own_meeting.rsvp == RsvpResponse.ATTENDING else (attend, apologize)
     return InboxItem(
         text,
-        (details(meeting),) if date.cancelled else buttons,
-        due=meeting.starts_at,
-        push=push,
-        at_once=has_changed,
-        has_reminder=not date.cancelled,
+        (make_details_button(meeting),) if calendar_event.is_canceled else buttons,
+        due_at=meeting.starts_at,
+        push_text=push,
+        notify_immediately=has_changed,
+        has_reminder=not calendar_event.is_canceled,
         has_card=True,
         is_minor=not has_changed,
-        date=date,
-        page=replace(list_item, text=with_group_name(elsewhere if meeting.about else "", state)),
+        calendar_event=calendar_event,
+        page=replace(list_item, text=with_group_name(other_group if meeting.title else "", state)),
     )
 
 
-def without_topics(meeting: Meeting, coming: InboxItem) -> InboxItem:
+def render_empty_agenda_item(meeting: Meeting, reminder: InboxItem) -> InboxItem:
     """Extend the chair's reminder with the question whether a meeting with an empty agenda goes ahead."""
     question = Text("It has no topics. Shall it take place?")
-    confirm = button(meeting, Text("Keep meeting"), "meeting keep")
-    cancel = button(meeting, Text("Cancel meeting"), "meeting cancel", window="yes")
-    push = Text("{meeting} {asked}", meeting=coming.push or coming.text, asked=question)
-    assert isinstance(coming.page, ListItem), "`need` made it"
-    list_item = replace(coming.page, text=join_lines(coming.page.text, question))
-    buttons = confirm, add_topic(meeting), cancel
-    return replace(coming, text=join_lines(coming.text, question), buttons=buttons, push=push, page=list_item)
+    confirm = make_meeting_button(meeting, Text("Keep meeting"), "meeting keep")
+    cancel = make_meeting_button(meeting, Text("Cancel meeting"), "meeting cancel", window="yes")
+    push = Text("{meeting} {asked}", meeting=reminder.push_text or reminder.text, asked=question)
+    assert isinstance(reminder.page, ListItem), "`need` made it"
+    list_item = replace(reminder.page, text=join_lines(reminder.page.text, question))
+    buttons = confirm, make_add_item_button(meeting), cancel
+    return replace(
+        reminder, text=join_lines(reminder.text, question), buttons=buttons, push_text=push, page=list_item
+    )
 
 
-def event(meeting: Meeting, topics: Sequence[LazyText]) -> tuple[Block, ...]:
+def render_event_description(meeting: Meeting, items: Sequence[LazyText]) -> tuple[Block, ...]:
     """Render a scheduled event's description. It includes the link, which may be too long for the location."""
-    return *numbered(topics, SHOWN), *where(meeting)
+    return *render_numbered_items(items, MAX_CARD_ITEMS), *render_link(meeting)
 
 
-def where(meeting: Meeting) -> tuple[Block, ...]:
+def render_link(meeting: Meeting) -> tuple[Block, ...]:
     """Render the meeting's link or room, if it has one."""
-    return (Paragraph(verbatim(meeting.link)),) if meeting.link else ()
+    return (Paragraph(verbatim_text(meeting.link)),) if meeting.link else ()
 
 
-def _with_link(meeting: Meeting, told: LazyText) -> LazyText:
-    return Text("{told} {link}", told=told, link=meeting.link) if meeting.link else told
+def _append_link(meeting: Meeting, text: LazyText) -> LazyText:
+    return Text("{told} {link}", told=text, link=meeting.link) if meeting.link else text
 
 
 # Attendance
 
 
-def say_here(meeting: Meeting) -> tuple[Button, ...]:
+def make_presence_buttons(meeting: Meeting) -> tuple[Button, ...]:
     """Make the button with which the caller says that they are, or were, present."""
     label = Text("I was there") if meeting.ended_at else Text("I am here")
-    return (come(meeting, label, Answer.HERE),)
+    return (make_rsvp_button(meeting, label, RsvpResponse.PRESENT),)
 
 
-def remove_topic(meeting: Meeting) -> Button:
+def make_remove_item_button(meeting: Meeting) -> Button:
     """Make the button that removes an agenda item."""
-    return button(meeting, Text("Remove topic"), "meeting untopic")
+    return make_meeting_button(meeting, Text("Remove topic"), "meeting untopic")
 
 
-def answered(meeting: Meeting, answer: Answer, name: str) -> tuple[Block, ...]:
+def render_rsvp_saved(meeting: Meeting, response: RsvpResponse, name: str) -> tuple[Block, ...]:
     """Render the confirmation of an RSVP. `name` is empty for the caller's own."""
     starts = ShortDateTime(meeting.starts_at)
     if name:
         label = Text("{name} can come:", name=name_or_erased(name))
-        label = label if answer is Answer.CAN else Text("{name} cannot come:", name=name_or_erased(name))
+        label = (
+            label
+            if response is RsvpResponse.ATTENDING
+            else Text("{name} cannot come:", name=name_or_erased(name))
+        )
         return (StatusLine(label, Text("{starts}.", starts=starts)),)
-    if answer is Answer.CAN:
+    if response is RsvpResponse.ATTENDING:
         return (StatusLine(Text("You can come:"), Text("{starts}.", starts=starts)),)
     return (StatusLine(Text("You cannot come:"), Text("{starts}.", starts=starts)),)
 
 
-def is_here(meeting: Meeting, number: int, name: str, *, public: bool) -> tuple[Block, ...]:
+def render_marked_present(
+    meeting: Meeting, participant: int, name: str, *, public: bool
+) -> tuple[Block, ...]:
     """Render the confirmation that someone is listed as present. `name` is empty for the caller."""
-    others = {"who": f"#{number}"} if name else {}
-    undo = ButtonRow(undo_of(meeting, "meeting come", answer=Answer.CANNOT.value, **others))
+    others = {"who": f"#{participant}"} if name else {}
+    undo = ButtonRow(
+        make_undo_via_command(meeting, "meeting come", answer=RsvpResponse.APOLOGIES.value, **others)
+    )
     match bool(name), public:
         case True, True:
             return Paragraph(
@@ -451,7 +506,7 @@ def is_here(meeting: Meeting, number: int, name: str, *, public: bool) -> tuple[
             return Paragraph(Text("You are in the minutes.")), undo
 
 
-def is_excused(name: str) -> tuple[Block, ...]:
+def render_apologies_saved(name: str) -> tuple[Block, ...]:
     """Render the confirmation of apologies. `name` is empty for the caller's own."""
     if name:
         return (
@@ -462,7 +517,7 @@ def is_excused(name: str) -> tuple[Block, ...]:
     return (Paragraph(Text("You are excused. Only members read that in the minutes.")),)
 
 
-def is_not_here(name: str) -> tuple[Block, ...]:
+def render_marked_absent(name: str) -> tuple[Block, ...]:
     """Render the confirmation that someone is not listed as present. `name` is empty for the caller."""
     if name:
         return (Paragraph(Text("{name} is not on the list of who was there.", name=name_or_erased(name))),)
@@ -472,41 +527,46 @@ def is_not_here(name: str) -> tuple[Block, ...]:
 # Lists
 
 
-def entry(meeting: Meeting, group: str) -> ListItem:
+def render_list_item(meeting: Meeting, group_name: str) -> ListItem:
     """Render a meeting as an item of a list."""
     state: LazyText = Text("{day}.", day=ShortDay(meeting.starts_at))
     if meeting.state == MeetingStatus.CANCELLED:
         state = Text("{word} {text}", word=Text("Cancelled."), text=state)
     elif meeting.ended_at is None:
-        state = Text("{starts}, {n} minutes.", starts=ShortDateTime(meeting.starts_at), n=meeting.lasts)
-    return ListItem(meeting.short, title(meeting, group), state, meeting.planned_at)
+        state = Text(
+            "{starts}, {n} minutes.", starts=ShortDateTime(meeting.starts_at), n=meeting.duration_minutes
+        )
+    return ListItem(meeting.short_id, format_meeting_title(meeting, group_name), state, meeting.planned_at)
 
 
-def listed(
+def render_meeting_list(
     group: Group,
-    ahead: Sequence[Meeting],
+    upcoming: Sequence[Meeting],
     ended: Sequence[Meeting],
     cancelled: Sequence[Meeting],
     *,
-    on_page: Callable[[Meeting], ListItem] | None,
-    following: Button | None,
+    render_page_item: Callable[[Meeting], ListItem] | None,
+    next_page: Button | None,
 ) -> tuple[Block, ...]:
     """Render upcoming, adjourned and cancelled meetings under their headings.
 
     `render_page_item` renders the items on the web. In a chat, items are not links, so a menu opens a meeting.
     """
-    has_menu, render_item = on_page is None, on_page or (lambda meeting: entry(meeting, group.name))
-    parts: list[Block] = [Heading(Text("Meetings")), *map(render_item, ahead)]
-    if not ahead:
+    has_menu, render_item = (
+        render_page_item is None,
+        render_page_item or (lambda meeting: render_list_item(meeting, group.name)),
+    )
+    parts: list[Block] = [Heading(Text("Meetings")), *map(render_item, upcoming)]
+    if not upcoming:
         parts.append(Paragraph(Text("No meeting is planned.")))
     if ended:
         parts += [Heading(Text("Minutes")), *map(render_item, ended)]
     if cancelled:
         parts += [Heading(Text("Cancelled meetings")), *map(render_item, cancelled)]
-    if has_menu and (shown := (*ahead, *ended, *cancelled)[:MOST_PICKED]):
-        options = ((in_menu(meeting), meeting.key) for meeting in shown)
+    if has_menu and (shown := (*upcoming, *ended, *cancelled)[:MAX_MENU_MEETINGS]):
+        options = ((format_menu_label(meeting), meeting.key) for meeting in shown)
         parts.append(make_select(Text("Open a meeting"), "meeting show", group.id, "meeting", options))
-    buttons = [following] if following else []
+    buttons = [next_page] if next_page else []
     if has_menu and ended:
         buttons.append(blocks.make_button(Text("Latest minutes"), "meeting latest", group.id))
     if has_menu:  # Pages have **New**.
@@ -514,9 +574,9 @@ def listed(
     return *parts, ButtonRow(tuple(buttons))
 
 
-def standing(meeting: Meeting, topics: int) -> LazyText:
+def format_digest_line(meeting: Meeting, item_count: int) -> LazyText:
     """Format a meeting's start and number of agenda items for the weekly digest."""
     starts = ShortDateTime(meeting.starts_at)
-    if not topics:
+    if not item_count:
         return Text("{starts}.", starts=starts)
-    return Plural("{starts}. {n} topic.", "{starts}. {n} topics.", n=topics, starts=starts)
+    return Plural("{starts}. {n} topic.", "{starts}. {n} topics.", n=item_count, starts=starts)

@@ -23,230 +23,241 @@ from bot.i18n import (
     StakeholderName,
     Text,
     join_and,
-    verbatim,
+    verbatim_text,
 )
 from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_badge, with_label
 from bot.rendering.role_labels import capitalize_first
-from commands.governance.meetings.commands import Answer
+from commands.governance.meetings.commands import RsvpResponse
 from commands.governance.meetings.views import cards
-from commands.governance.meetings.views.cards import button
+from commands.governance.meetings.views.cards import make_meeting_button
 from storage.meetings.agenda_items import AgendaItem, MinuteNote
 from storage.meetings.meetings import Attendance, Meeting
 
-ELSEWHERE: Final = 0
+NO_AGENDA_ITEM: Final = 0
 """The position of lines about what absent members did during the meeting."""
 
 
 @frozen
-class Happened:
+class MinuteEntry:
     """One line of the minutes: a note, or something that was done during the meeting."""
 
-    place: int
+    position: int
     """The position of its agenda item, or `NO_AGENDA_ITEM`."""
     text: LazyText
-    about: str = ""
+    short_id: str = ""
     """The short id of the entity that it concerns, if any."""
     result: MeetingOutput | None = None
 
 
 @frozen(kw_only=True)
-class Minutes:
+class MinutesView:
     """The compiled minutes of a meeting."""
 
     meeting: Meeting
-    group: str
-    topics: Sequence[AgendaItem]
-    is_led: bool
+    group_name: str
+    items: Sequence[AgendaItem]
+    is_chaired: bool
     """Whether anyone took up the agenda items. Otherwise it is unknown which were reached."""
     ended_at: datetime | None
     """When a person adjourned the meeting. None if it ended automatically, since the real end is unknown."""
-    happened: Sequence[Happened]
-    there: Sequence[Attendance]
-    excused: Sequence[str]
-    members: int
+    entries: Sequence[MinuteEntry]
+    attendees: Sequence[Attendance]
+    apologies: Sequence[str]
+    member_count: int
     """The number of members at the time of the meeting."""
-    facilitated: Sequence[Attendance]
-    approved: Sequence[LazyText] = ()
+    chairs: Sequence[Attendance]
+    approved_parts: Sequence[LazyText] = ()
     """The parts as they were approved. Empty until then."""
 
     @property
     def is_empty(self) -> bool:
         """Whether nobody attended and nothing was recorded."""
-        return not self.there and not self.happened
+        return not self.attendees and not self.entries
 
-    def _results(self, result: MeetingOutput) -> list[LazyText]:
+    def _list_results(self, result: MeetingOutput) -> list[LazyText]:
         """List the final line about each entity with this kind of result."""
         latest = {
-            line.about: line.text
-            for line in self.happened
-            if line.result is result and line.place != ELSEWHERE
+            line.short_id: line.text
+            for line in self.entries
+            if line.result is result and line.position != NO_AGENDA_ITEM
         }
         return [*latest.values()]
 
-    def _proposals(self) -> Iterator[LazyText]:
+    def _list_proposals(self) -> Iterator[LazyText]:
         """Yield each proposal with its objections and responses, since "Agreed" alone would overstate it."""
         for short_id in dict.fromkeys(
-            line.about
-            for line in self.happened
-            if line.result is MeetingOutput.PROPOSAL and line.place != ELSEWHERE
+            line.short_id
+            for line in self.entries
+            if line.result is MeetingOutput.PROPOSAL and line.position != NO_AGENDA_ITEM
         ):
             yield from (
                 line.text
-                for line in self.happened
-                if line.about == short_id and line.result in (MeetingOutput.PROPOSAL, None)
+                for line in self.entries
+                if line.short_id == short_id and line.result in (MeetingOutput.PROPOSAL, None)
             )
 
-    def _came(self) -> LazyText:
-        attended = sum(not attendee.is_guest for attendee in self.there)
+    def _format_attendance_count(self) -> LazyText:
+        attended = sum(not attendee.is_guest for attendee in self.attendees)
         if not attended:
             return Text("No member said that they were there.")
-        return Text("{n} of {m} came.", n=attended, m=max(attended, self.members))
+        return Text("{n} of {m} came.", n=attended, m=max(attended, self.member_count))
 
-    def in_short(self) -> LazyText:
+    def format_summary(self) -> LazyText:
         """Format the attendance and the numbers of decisions, proposals and action items."""
         counts = (
-            Plural("{n} decision", "{n} decisions", n=len(self._results(MeetingOutput.DECISION))),
-            Plural("{n} proposal", "{n} proposals", n=len(self._results(MeetingOutput.PROPOSAL))),
-            Plural("{n} action", "{n} actions", n=len(self._results(MeetingOutput.ACTION))),
+            Plural("{n} decision", "{n} decisions", n=len(self._list_results(MeetingOutput.DECISION))),
+            Plural("{n} proposal", "{n} proposals", n=len(self._list_results(MeetingOutput.PROPOSAL))),
+            Plural("{n} action", "{n} actions", n=len(self._list_results(MeetingOutput.ACTION_ITEM))),
         )
         results = [count for count in counts if count.n]
         return (
-            Text("{came} {brought}.", came=self._came(), brought=join_and(*results))
+            Text("{came} {brought}.", came=self._format_attendance_count(), brought=join_and(*results))
             if results
-            else self._came()
+            else self._format_attendance_count()
         )
 
-    def card(self) -> tuple[Block, ...]:
+    def render_card(self) -> tuple[Block, ...]:
         """Render the channel card of the adjourned meeting."""
-        heading = Heading(cards.title(self.meeting, self.group))
-        footnote = Footnote(Text("{day}.", day=ShortDay(self.meeting.starts_at)), self.meeting.short)
+        heading = Heading(cards.format_meeting_title(self.meeting, self.group_name))
+        footnote = Footnote(Text("{day}.", day=ShortDay(self.meeting.starts_at)), self.meeting.short_id)
         if self.is_empty:
-            state = StatusLine(None, _bold(Text("Did not take place.")), Tone.OVER)
+            state = StatusLine(None, _bold(Text("Did not take place.")), Tone.NEUTRAL)
             return (
                 heading,
                 state,
-                ButtonRow((cards.plan_again(self.meeting), *cards.say_here(self.meeting))),
+                ButtonRow(
+                    (
+                        cards.make_schedule_again_button(self.meeting),
+                        *cards.make_presence_buttons(self.meeting),
+                    )
+                ),
                 footnote,
             )
         return (
             heading,
-            StatusLine(Text("Ended."), self.in_short(), Tone.DONE),
-            ButtonRow((read(self.meeting),)),
+            StatusLine(Text("Ended."), self.format_summary(), Tone.SUCCESS),
+            ButtonRow((make_read_button(self.meeting),)),
             footnote,
         )
 
     # The text
 
-    def title(self) -> LazyText:
+    def format_title(self) -> LazyText:
         """Format the meeting's title and date."""
         day = ShortDay(self.meeting.starts_at)
-        if self.meeting.about:
-            return Text("{about}, {day}", about=self.meeting.about, day=day)
-        return Text("{group} met {day}", group=self.group, day=day)
+        if self.meeting.title:
+            return Text("{about}, {day}", about=self.meeting.title, day=day)
+        return Text("{group} met {day}", group=self.group_name, day=day)
 
-    def _below(self, place: int) -> list[LazyText]:
-        return [line.text for line in self.happened if line.place == place]
+    def _list_item_lines(self, position: int) -> list[LazyText]:
+        return [line.text for line in self.entries if line.position == position]
 
-    def _topic(self, topic: AgendaItem) -> LazyText:
+    def _format_item_heading(self, item: AgendaItem) -> LazyText:
         """Format an item's heading with its source, since anyone can put text on the agenda."""
-        name = Bold(Text("{n}. {topic}", n=self.topics.index(topic) + 1, topic=cards.name_of(topic)))
-        if topic.about:
-            return with_badge(name, Text("{id}", id=join_and(*map(Code, topic.about.split()))))
-        if topic.raised_by and all(chair.participant != topic.raised_by for chair in self.facilitated):
-            return with_badge(name, Text("from {name}", name=name_or_erased(topic.name)))
+        name = Bold(Text("{n}. {topic}", n=self.items.index(item) + 1, topic=cards.format_item_title(item)))
+        if item.short_ids:
+            return with_badge(name, Text("{id}", id=join_and(*map(Code, item.short_ids.split()))))
+        if item.raised_by and all(chair.participant != item.raised_by for chair in self.chairs):
+            return with_badge(name, Text("from {name}", name=name_or_erased(item.name)))
         return Text("{title}", title=name)
 
-    def _topics(self) -> Iterator[LazyText]:
-        if not self.is_led and len(self.topics) > 1:
+    def _format_items(self) -> Iterator[LazyText]:
+        if not self.is_chaired and len(self.items) > 1:
             yield Text("Nobody noted which topics were reached.")
         not_reached = []
-        for item in self.topics:
-            if self._below(item.place) or item.taken_at or not self.is_led:
-                yield join_lines(self._topic(item), *self._below(item.place))
-            elif not item.is_last:
-                not_reached.append(self._topic(item))
-        yield from _section(Text("Not reached"), not_reached)
+        for item in self.items:
+            if self._list_item_lines(item.position) or item.taken_at or not self.is_chaired:
+                yield join_lines(self._format_item_heading(item), *self._list_item_lines(item.position))
+            elif not item.is_other_business:
+                not_reached.append(self._format_item_heading(item))
+        yield from _format_section(Text("Not reached"), not_reached)
 
-    def _people(self) -> Iterator[LazyText]:
-        if self.facilitated:
-            names = join_and(*(name_or_erased(attendee.name) for attendee in self.facilitated))
-            yield Text("{names} facilitated. {came}", names=names, came=self._came())
+    def _format_attendance(self) -> Iterator[LazyText]:
+        if self.chairs:
+            names = join_and(*(name_or_erased(attendee.name) for attendee in self.chairs))
+            yield Text("{names} facilitated. {came}", names=names, came=self._format_attendance_count())
         else:
-            yield self._came()
-        members = (attendee for attendee in self.there if not attendee.is_guest)
+            yield self._format_attendance_count()
+        members = (attendee for attendee in self.attendees if not attendee.is_guest)
         for stakeholder, attendees in groupby(members, key=lambda attendee: attendee.stakeholder):
             label = (
                 Text("{group}:", group=StakeholderName(capitalize_first(stakeholder)))
                 if stakeholder
                 else Text("Members:")
             )
-            yield _named(label, [*map(_present, attendees)])
-        if guests := [_present(attendee) for attendee in self.there if attendee.is_guest]:
-            yield _named(Text("Guests:"), guests)
-        if self.excused:
-            yield _named(Text("Excused:"), [*map(name_or_erased, self.excused)])
+            yield _format_name_list(label, [*map(_format_attendee, attendees)])
+        if guests := [_format_attendee(attendee) for attendee in self.attendees if attendee.is_guest]:
+            yield _format_name_list(Text("Guests:"), guests)
+        if self.apologies:
+            yield _format_name_list(Text("Excused:"), [*map(name_or_erased, self.apologies)])
 
-    def _hours(self) -> LazyText:
+    def _format_times(self) -> LazyText:
         began = Deadline(self.meeting.starts_at)
         if self.ended_at is None:
             return Text("Began {began}.", began=began)
         return Text("Began {began}. Ended {ended}.", began=began, ended=Deadline(self.ended_at))
 
-    def results(self) -> Iterator[LazyText]:
+    def format_results(self) -> Iterator[LazyText]:
         """Yield the sections of decisions and of action items, where there are any."""
-        yield from _section(Text("Decisions"), [*self._results(MeetingOutput.DECISION), *self._proposals()])
-        yield from _section(Text("Actions"), self._results(MeetingOutput.ACTION))
+        yield from _format_section(
+            Text("Decisions"), [*self._list_results(MeetingOutput.DECISION), *self._list_proposals()]
+        )
+        yield from _format_section(Text("Actions"), self._list_results(MeetingOutput.ACTION_ITEM))
 
-    def parts(self) -> Sequence[LazyText]:
+    def list_parts(self) -> Sequence[LazyText]:
         """List the parts of the minutes: title, results, each agenda item, then times and attendance.
 
         Once the minutes are approved, these are the stored parts.
         """
         if self.is_empty:
-            return cards.title(self.meeting, self.group), Text("Did not take place.")
-        return self.approved or (
-            self.title(),
-            *self.results(),
-            *self._topics(),
-            *_section(Text("Also during that time"), self._below(ELSEWHERE)),
-            join_lines(self._hours(), *self._people()),
+            return cards.format_meeting_title(self.meeting, self.group_name), Text("Did not take place.")
+        return self.approved_parts or (
+            self.format_title(),
+            *self.format_results(),
+            *self._format_items(),
+            *_format_section(Text("Also during that time"), self._list_item_lines(NO_AGENDA_ITEM)),
+            join_lines(self._format_times(), *self._format_attendance()),
         )
 
-    def text(self) -> LazyText:
+    def format_text(self) -> LazyText:
         """Format the complete minutes as one text, for copying."""
-        first, *others = self.parts()
+        first, *others = self.list_parts()
         return join_lines(first, *(Text("\n{part}", part=part) for part in others))
 
-    def page(self, *, is_member: bool, own: Sequence[Button] = ()) -> tuple[Block, ...]:
+    def render_details(self, *, is_member: bool, edit_buttons: Sequence[Button] = ()) -> tuple[Block, ...]:
         """Render the complete minutes with their approval status, and the viewer's buttons for corrections."""
         meeting = self.meeting
         approved = Text("Approved when the next meeting begins.")
         if meeting.approved_at is not None:
             approved = Text("Approved {day}.", day=ShortDay(meeting.approved_at))
-        copy = (button(meeting, Text("Copy as text"), "meeting show", part="text"),) if is_member else ()
-        first, *others = self.parts()
-        buttons = ButtonRow((*own, *copy, cards.all_meetings(meeting)))
-        return Heading(first), *map(Paragraph, others), buttons, Footnote(approved, meeting.short)
+        copy = (
+            (make_meeting_button(meeting, Text("Copy as text"), "meeting show", part="text"),)
+            if is_member
+            else ()
+        )
+        first, *others = self.list_parts()
+        buttons = ButtonRow((*edit_buttons, *copy, cards.make_list_button(meeting)))
+        return Heading(first), *map(Paragraph, others), buttons, Footnote(approved, meeting.short_id)
 
 
-def _bold(words: LazyText) -> LazyText:
-    return Text("{title}", title=Bold(words))
+def _bold(text: LazyText) -> LazyText:
+    return Text("{title}", title=Bold(text))
 
 
-def _section(title: LazyText, texts: Sequence[LazyText]) -> Iterator[LazyText]:
+def _format_section(title: LazyText, texts: Sequence[LazyText]) -> Iterator[LazyText]:
     if texts:
         yield join_lines(_bold(title), *texts)
 
 
-def _named(label: LazyText, names: Sequence[LazyText]) -> LazyText:
+def _format_name_list(label: LazyText, names: Sequence[LazyText]) -> LazyText:
     return with_label(label, Text("{names}.", names=join_and(*names)))
 
 
-def _present(person: Attendance) -> LazyText:
+def _format_attendee(person: Attendance) -> LazyText:
     """Format an attendee's name, adding who named them if they did not say so themselves."""
-    if person.said_by not in (0, person.participant):
+    if person.marked_by not in (0, person.participant):
         return with_badge(
-            name_or_erased(person.name), Text("named by {name}", name=name_or_erased(person.named_by))
+            name_or_erased(person.name), Text("named by {name}", name=name_or_erased(person.marked_by_name))
         )
     return (
         with_badge(name_or_erased(person.name), Text("guest"))
@@ -255,21 +266,21 @@ def _present(person: Attendance) -> LazyText:
     )
 
 
-def read(meeting: Meeting) -> Button:
+def make_read_button(meeting: Meeting) -> Button:
     """Make the button that shows the minutes."""
-    return button(meeting, Text("Read minutes"), "meeting show")
+    return make_meeting_button(meeting, Text("Read minutes"), "meeting show")
 
 
-def changes(meeting: Meeting, *, was_there: bool, strikes: bool) -> tuple[Button, ...]:
+def make_correction_buttons(meeting: Meeting, *, was_present: bool, can_strike: bool) -> tuple[Button, ...]:
     """Make the buttons with which a member can correct the minutes until they are approved."""
-    attendance = cards.come(meeting, Text("I was there"), Answer.HERE)
-    if was_there:
-        attendance = cards.come(meeting, Text("I was not there"), Answer.CANNOT)
-    strike = (button(meeting, Text("Strike note"), "meeting strike"),) if strikes else ()
-    return button(meeting, Text("Add correction"), "meeting note"), attendance, *strike
+    attendance = cards.make_rsvp_button(meeting, Text("I was there"), RsvpResponse.PRESENT)
+    if was_present:
+        attendance = cards.make_rsvp_button(meeting, Text("I was not there"), RsvpResponse.APOLOGIES)
+    strike = (make_meeting_button(meeting, Text("Strike note"), "meeting strike"),) if can_strike else ()
+    return make_meeting_button(meeting, Text("Add correction"), "meeting note"), attendance, *strike
 
 
-def point_of_order(name: str) -> LazyText:
+def format_point_of_order(name: str) -> LazyText:
     """Format the line for a point of order. Its text is left out, because nobody could strike it."""
     return Text("Point of order by {name}.", name=name_or_erased(name))
 
@@ -277,36 +288,44 @@ def point_of_order(name: str) -> LazyText:
 # Notes
 
 
-def note(number: int, noted: MinuteNote, *, is_correction: bool) -> LazyText:
+def format_note(number: int, note: MinuteNote, *, is_correction: bool) -> LazyText:
     """Format a note or correction with its number and author."""
-    name, text = name_or_erased(noted.name), text_or_erased(noted.text)
+    name, text = name_or_erased(note.name), text_or_erased(note.text)
     if is_correction:
         return Text(
-            "Correction {n} by {name}, {day}: {text}", n=number, name=name, day=ShortDay(noted.at), text=text
+            "Correction {n} by {name}, {day}: {text}",
+            n=number,
+            name=name,
+            day=ShortDay(note.created_at),
+            text=text,
         )
     return Text("Note {n} by {name}: {text}", n=number, name=name, text=text)
 
 
-def struck(number: int, noted: MinuteNote, strike: MinuteNote) -> LazyText:
+def format_struck_note(number: int, note: MinuteNote, strike: MinuteNote) -> LazyText:
     """Format the line that replaces a struck note, saying who struck it and why."""
     mark = Text("struck by {name}", name=name_or_erased(strike.name))
-    text = with_badge(Text("Note {n} by {name}", n=number, name=name_or_erased(noted.name)), mark)
+    text = with_badge(Text("Note {n} by {name}", n=number, name=name_or_erased(note.name)), mark)
     return (
         Text("{struck} Reason: {why}", struck=text, why=text_or_erased(strike.text)) if strike.text else text
     )
 
 
-def noted(meeting: Meeting, number: int, text: str) -> tuple[Block, ...]:
+def render_note_added(meeting: Meeting, number: int, text: str) -> tuple[Block, ...]:
     """Render the confirmation that a note is in the minutes, with an Undo button."""
-    undo = cards.undo_of(meeting, "meeting strike", note=str(number))
-    return StatusLine(Text("In the minutes:"), verbatim(text)), ButtonRow(undo)
+    undo = cards.make_undo_via_command(meeting, "meeting strike", note=str(number))
+    return StatusLine(Text("In the minutes:"), verbatim_text(text)), ButtonRow(undo)
 
 
-def was_struck(meeting: Meeting, number: int, noted: MinuteNote, *, can_undo: bool) -> tuple[Block, ...]:
+def render_note_struck(
+    meeting: Meeting, number: int, struck_note: MinuteNote, *, can_undo: bool
+) -> tuple[Block, ...]:
     """Render the confirmation that a note has been struck from the minutes."""
     undo = (
-        (ButtonRow(cards.undo_of(meeting, "meeting strike", note=str(number), back="yes")),)
+        (ButtonRow(cards.make_undo_via_command(meeting, "meeting strike", note=str(number), back="yes")),)
         if can_undo
         else ()
     )
-    return StatusLine(Text("Struck from the minutes:"), note(number, noted, is_correction=False)), *undo
+    return StatusLine(
+        Text("Struck from the minutes:"), format_note(number, struck_note, is_correction=False)
+    ), *undo

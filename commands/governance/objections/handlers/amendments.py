@@ -14,14 +14,22 @@ from bot.framework.buttons import make_inverse_buttons
 from bot.framework.context import CommandContext
 from bot.framework.events import PollEnding
 from bot.framework.feature import passes_guard
-from bot.i18n import Code, LazyText, ShortDateTime, Text, verbatim
+from bot.i18n import Code, LazyText, ShortDateTime, Text, verbatim_text
 from bot.models.interactions import Reply
 from bot.rendering.formatter import PlainMarkup, format_text
 from bot.rendering.phrases import join_lines
 from commands.governance.objections import lookup
-from commands.governance.objections.commands import UNRESOLVED, Choose, Resolution, Use
-from commands.governance.objections.lookup import get_contested_item, list_amendments
-from commands.governance.objections.permissions import may_choose, may_use
+from commands.governance.objections.commands import (
+    UNRESOLVED_STATUSES,
+    AcceptAmendment,
+    ResponseDisposition,
+    VoteOnAmendments,
+)
+from commands.governance.objections.lookup import get_objection_item, list_amendments
+from commands.governance.objections.permissions import (
+    require_can_accept_amendment,
+    require_can_vote_on_amendments,
+)
 from commands.governance.objections.rules import collapse_whitespace
 from commands.governance.objections.views import cards
 from commands.polls.api import opening, results, voting
@@ -30,177 +38,190 @@ from storage.account import delivery_log
 from storage.engine import outbox
 from storage.objections import objections
 from storage.objections.objections import Objection
-from storage.polls import consequences, polls
+from storage.polls import binding_polls, polls
 from storage.polls.polls import Poll
-from storage.polls.text_versions import digest_of
+from storage.polls.text_versions import compute_digest
 from storage.session import UnitOfWork
 
-_WEEK = timedelta(days=7)
-_LABEL = 70
+_DEFAULT_VOTE_DURATION = timedelta(days=7)
+_MAX_LABEL_LENGTH = 70
 """Characters of a wording in an option's label. The poll's text holds the full wording."""
-_SIGNS = str.maketrans("|>=", "/›＝")
+_RANKING_SEPARATORS = str.maketrans("|>=", "/›＝")
 """Replaces the characters that have a meaning in a typed ranking."""
 
 
-def must_be_new(ctx: CommandContext[UnitOfWork], part: Poll, wording: str, participant: int) -> None:
+def require_new_wording(ctx: CommandContext[UnitOfWork], item: Poll, wording: str, participant: int) -> None:
     """Check that a wording differs from the item's text and from other authors' amendments."""
-    if collapse_whitespace(wording) == collapse_whitespace(part.text or part.question):
+    if collapse_whitespace(wording) == collapse_whitespace(item.text or item.question):
         raise invalid_argument(
             "resolve", Text("The part says this already. Write what it should say instead.")
         )
-    for amendment in list_amendments(ctx.tx, part):
+    for amendment in list_amendments(ctx.tx, item):
         if (
-            collapse_whitespace(amendment.resolve) == collapse_whitespace(wording)
-            and lookup.resolve_author(ctx, amendment) != participant
+            collapse_whitespace(amendment.remedy) == collapse_whitespace(wording)
+            and lookup.find_author_number(ctx, amendment) != participant
         ):
-            support = cards.button(amendment, Text("Support"), "objection sign")
+            support = cards.make_objection_button(amendment, Text("Support"), "objection sign")
             raise CommandError(
                 Text("Somebody has proposed this wording already. You can support it."), buttons=(support,)
             )
 
 
-def buttons(ctx: CommandContext[UnitOfWork], objection: Objection) -> list[Button]:
+def list_amendment_buttons(ctx: CommandContext[UnitOfWork], objection: Objection) -> list[Button]:
     """List a facilitator's buttons for accepting an amendment or putting it to a vote.
 
     The accept button records which version of the wording the facilitator has read.
     """
-    if not objection.poll_part or not objection.resolve:
+    if not objection.poll_item_number or not objection.remedy:
         return []
     buttons = []
-    if passes_guard(may_use, ctx, objection):
+    if passes_guard(require_can_accept_amendment, ctx, objection):
         payload = {"objection": objection.key, "seen": str(objection.text_seq)}
-        buttons.append(make_button(Text("Use this wording"), Use.path, objection.group_id, **payload))
-    if passes_guard(may_choose, ctx, get_contested_item(ctx, objection)):
         buttons.append(
-            make_button(Text("Let members choose"), Choose.path, objection.group_id, part=objection.poll_key)
+            make_button(Text("Use this wording"), AcceptAmendment.path, objection.group_id, **payload)
+        )
+    if passes_guard(require_can_vote_on_amendments, ctx, get_objection_item(ctx, objection)):
+        buttons.append(
+            make_button(
+                Text("Let members choose"), VoteOnAmendments.path, objection.group_id, part=objection.poll_key
+            )
         )
     return buttons
 
 
-def _in_group(ctx: CommandContext[UnitOfWork], text: LazyText) -> str:
+def _format_for_group(ctx: CommandContext[UnitOfWork], text: LazyText) -> str:
     """Format a text for storage, in the group's language."""
-    return format_text(text, ctx.group.reader, PlainMarkup())
+    return format_text(text, ctx.group.locale, PlainMarkup())
 
 
-def _answer(
-    ctx: CommandContext[UnitOfWork], objection: Objection, text: LazyText, resolution: Resolution
+def _record_response(
+    ctx: CommandContext[UnitOfWork], objection: Objection, text: LazyText, resolution: ResponseDisposition
 ) -> None:
     """Record an automatic response to an objection, which still only its author can resolve.
 
     Call this before editing the item, so that nobody is asked to make the edit again.
     """
     facts = {"resolution": resolution.value}
-    seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=_in_group(ctx, text))
-    objections.answer(ctx.tx, objection.id, resolution, ctx.membership.number, seq)
+    seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=_format_for_group(ctx, text))
+    objections.record_response(ctx.tx, objection.id, resolution, ctx.membership.number, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    author = {lookup.resolve_author(ctx, objection)}
+    author = {lookup.find_author_number(ctx, objection)}
     delivery_log.wake_participants(ctx.tx, objection.group_id, author, ctx.now)
 
 
-def use(ctx: CommandContext[UnitOfWork], command: Use) -> Reply:
+def accept_amendment(ctx: CommandContext[UnitOfWork], command: AcceptAmendment) -> Reply:
     """Replace an item's text with an objection's wording, and record that as the response."""
     objection = command.objection
-    may_use(ctx, objection)
+    require_can_accept_amendment(ctx, objection)
     if command.seen not in ("", str(objection.text_seq)):
         text = Text("This wording has changed since you read it.")
-        raise CommandError(text, buttons=(cards.button(objection, Text("Details"), "objection show"),))
-    item = get_contested_item(ctx, objection)
-    opening.leave_time(ctx.tx, ctx.now, item)
-    _answer(ctx, objection, Text("The part has this wording now."), Resolution.CHANGES)
-    return _reword(ctx, item, objection.resolve, objection.short)
+        raise CommandError(
+            text, buttons=(cards.make_objection_button(objection, Text("Details"), "objection show"),)
+        )
+    item = get_objection_item(ctx, objection)
+    opening.require_time_to_read(ctx.tx, ctx.now, item)
+    _record_response(ctx, objection, Text("The part has this wording now."), ResponseDisposition.CHANGES)
+    return _reword_item(ctx, item, objection.remedy, objection.short_id)
 
 
-def _reword(ctx: CommandContext[UnitOfWork], part: Poll, wording: str, objection: str) -> Reply:
-    reason = _in_group(ctx, Text("The wording of {objection}", objection=objection))
-    return opening.reword_part(ctx, part, wording, reason, {"objection": objection})
+def _reword_item(ctx: CommandContext[UnitOfWork], item: Poll, wording: str, objection_short_id: str) -> Reply:
+    reason = _format_for_group(ctx, Text("The wording of {objection}", objection=objection_short_id))
+    return opening.reword_item(ctx, item, wording, reason, {"objection": objection_short_id})
 
 
-def _version(part: Poll) -> str:
-    return digest_of(part.question, part.text)
+def _hash_item_text(item: Poll) -> str:
+    return compute_digest(item.question, item.text)
 
 
-def choose(ctx: CommandContext[UnitOfWork], command: Choose) -> Reply:
+def open_amendment_vote(ctx: CommandContext[UnitOfWork], command: VoteOnAmendments) -> Reply:
     """Open a ranked vote between an item's amendments and its current text.
 
     The current text is the last option, like Debian's "Further discussion". The multipart poll is extended
     if it would otherwise close too soon.
     """
     item = command.part
-    may_choose(ctx, item)
+    require_can_vote_on_amendments(ctx, item)
     if command.closes is not None and command.closes <= ctx.now:
         raise past_date_error("closes", command.closes)
     proposed, selected_ids = list_amendments(ctx.tx, item), {amendment.id for amendment in command.only}
     if selected_ids - {amendment.id for amendment in proposed}:
         raise invalid_argument("only", Text("Name only objections that have a wording for this part."))
     proposed = [amendment for amendment in proposed if amendment.id in selected_ids or not selected_ids]
-    texts = [*(amendment.resolve for amendment in proposed), item.text or item.question]
-    names = [*ascii_uppercase[: len(proposed)], _in_group(ctx, Text("As it is"))]
+    texts = [*(amendment.remedy for amendment in proposed), item.text or item.question]
+    names = [*ascii_uppercase[: len(proposed)], _format_for_group(ctx, Text("As it is"))]
     # Every line carries its letter, so that the end of one wording cannot pass for another wording.
     ballot_text = "\n\n".join(
         "\n".join(f"{name}: {line}" for line in text.splitlines() if line.strip())
         for name, text in zip(names, texts, strict=False)
     )
-    if len(texts) > opening.MOST_RANKED or len(ballot_text) > results.item_lists.LONGEST_TEXT:
+    if len(texts) > opening.MAX_RANKED_OPTIONS or len(ballot_text) > results.item_lists.MAX_ITEM_TEXT_LENGTH:
         line = Code(
-            f'/objection choose {item.short} only:"{", ".join(amendment.short for amendment in proposed[:2])}"'
+            f'/objection choose {item.short_id} only:"{", ".join(amendment.short_id for amendment in proposed[:2])}"'
         )
         raise CommandError(
             Text("These wordings are too long for one ranking. Name some of them: {line}", line=line)
         )
-    labels = [f"{name}: {_brief(text)}" for name, text in zip(names, texts, strict=True)]
+    labels = [f"{name}: {_make_option_label(text)}" for name, text in zip(names, texts, strict=True)]
     parent = polls.get_parent_poll(ctx.tx, item)
-    question = Text("Which wording for part {part} of {poll}?", part=item.part, poll=parent.short)
+    question = Text("Which wording for part {part} of {poll}?", part=item.item_number, poll=parent.short_id)
     # The audit entries preserve the wordings as they are now, even if their authors edit them later.
     subject = " ".join(
-        (item.key, _version(item), *(f"{amendment.number}:{amendment.text_seq}" for amendment in proposed))
+        (
+            item.key,
+            _hash_item_text(item),
+            *(f"{amendment.number}:{amendment.text_seq}" for amendment in proposed),
+        )
     )
     ranking = opening.open_binding_poll(
         ctx,
-        _in_group(ctx, question),
-        purpose=consequences.WORDING,
+        _format_for_group(ctx, question),
+        purpose=binding_polls.AMENDMENT_PURPOSE,
         subject=subject,
         ranking=labels,
         text=ballot_text,
-        lasts=command.closes - ctx.now if command.closes else _WEEK,
+        duration=command.closes - ctx.now if command.closes else _DEFAULT_VOTE_DURATION,
     )
-    until = _keep_open(ctx, item, ranking)
+    until = _extend_parent_poll(ctx, item, ranking)
     lines = [
         Text("The winner becomes the text of the part, {closes}.", closes=ShortDateTime(ranking.closes_at))
     ]
     if until is not None:
-        lines.append(Text("{poll} now closes {closes}.", poll=parent.short, closes=ShortDateTime(until)))
+        lines.append(Text("{poll} now closes {closes}.", poll=parent.short_id, closes=ShortDateTime(until)))
     undo = make_inverse_buttons(
         "poll withdraw", *voting.poll_button(ranking, Text("Undo"), "poll withdraw").values
     )
     return Reply(
         (
-            StatusLine(Text("Posted:"), verbatim(ranking.question)),
+            StatusLine(Text("Posted:"), verbatim_text(ranking.question)),
             Paragraph(join_lines(*lines)),
             ButtonRow(undo),
         )
     )
 
 
-def _brief(text: str) -> str:
-    plain = collapse_whitespace(text).translate(_SIGNS)
-    return plain if len(plain) <= _LABEL else f"{plain[:_LABEL].rstrip()}…"
+def _make_option_label(text: str) -> str:
+    plain = collapse_whitespace(text).translate(_RANKING_SEPARATORS)
+    return plain if len(plain) <= _MAX_LABEL_LENGTH else f"{plain[:_MAX_LABEL_LENGTH].rstrip()}…"
 
 
-def _keep_open(ctx: CommandContext[UnitOfWork], part: Poll, ranking: Poll) -> datetime | None:
-    reason = _in_group(
-        ctx, Text("Members choose a wording for part {part}: {poll}", part=part.part, poll=ranking.short)
+def _extend_parent_poll(ctx: CommandContext[UnitOfWork], item: Poll, ranking: Poll) -> datetime | None:
+    reason = _format_for_group(
+        ctx,
+        Text(
+            "Members choose a wording for part {part}: {poll}", part=item.item_number, poll=ranking.short_id
+        ),
     )
-    return opening.keep_open_for_edit(ctx, part, max(ranking.closes_at, ctx.now), reason)
+    return opening.extend_for_edit(ctx, item, max(ranking.closes_at, ctx.now), reason)
 
 
-def ranking_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue) -> None:
+def apply_amendment_vote(ctx: CommandContext[UnitOfWork], event: opening.BindingPollEnded) -> None:
     """Apply the winning wording exactly as voters saw it, and respond to each amendment in the vote.
 
     Raises:
         CommandError: The item has closed or been edited, or the winning wording has been erased.
     """
     ranking, tx = event.poll, ctx.tx
-    if ranking.purpose != consequences.WORDING or event.ending is not PollEnding.PASSED:
+    if ranking.purpose != binding_polls.AMENDMENT_PURPOSE or event.ending is not PollEnding.PASSED:
         return
     key, version, *pairs = ranking.subject.split()
     entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]
@@ -209,31 +230,33 @@ def ranking_ended(ctx: CommandContext[UnitOfWork], event: opening.ConsequenceDue
     wording = ""
     if winner < len(entries):
         wording = audit.find_personal_value(tx, item.group_id, entries[winner][1], "resolve") or ""
-        _must_be_possible(ctx, item, version, wording)
-        _keep_open(ctx, item, ranking)
+        _require_can_apply(ctx, item, version, wording)
+        _extend_parent_poll(ctx, item, ranking)
         item = polls.find_in_any_group(tx, key) or item
     if item.state != "open":
         return
     for index, (number, seq) in enumerate(entries):
-        objection = objections.by_number(tx, item.group_id, number)
-        if objection is not None and objection.state in UNRESOLVED and objection.text_seq == seq:
-            text = Text("Members chose to keep the text: {poll}", poll=ranking.short)
+        objection = objections.find_by_number(tx, item.group_id, number)
+        if objection is not None and objection.state in UNRESOLVED_STATUSES and objection.text_seq == seq:
+            text = Text("Members chose to keep the text: {poll}", poll=ranking.short_id)
             if index == winner:
-                text = Text("Members chose this wording: {poll}", poll=ranking.short)
+                text = Text("Members chose this wording: {poll}", poll=ranking.short_id)
             elif wording:
-                text = Text("Members chose another wording: {poll}", poll=ranking.short)
-            _answer(ctx, objection, text, Resolution.CHANGES if wording else Resolution.STAYS)
+                text = Text("Members chose another wording: {poll}", poll=ranking.short_id)
+            _record_response(
+                ctx, objection, text, ResponseDisposition.CHANGES if wording else ResponseDisposition.STAYS
+            )
     if wording:
-        _reword(ctx, item, wording, f"O-{entries[winner][0]}")
+        _reword_item(ctx, item, wording, f"O-{entries[winner][0]}")
 
 
-def _must_be_possible(ctx: CommandContext[UnitOfWork], part: Poll, version: str, wording: str) -> None:
-    show = (voting.poll_button(part, Text("Show it"), "poll show"),)
-    if part.state != "open" or part.closes_at <= ctx.now:
+def _require_can_apply(ctx: CommandContext[UnitOfWork], item: Poll, version: str, wording: str) -> None:
+    show = (voting.poll_button(item, Text("Show it"), "poll show"),)
+    if item.state != "open" or item.closes_at <= ctx.now:
         raise CommandError(
             Text("The vote on the text is over. To use this wording, ask again."), buttons=show
         )
-    if _version(part) != version:
+    if _hash_item_text(item) != version:
         raise CommandError(
             Text("The part was edited meanwhile. Edit it yourself, or let members choose again."),
             buttons=show,

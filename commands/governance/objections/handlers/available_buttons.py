@@ -10,47 +10,47 @@ from bot.framework.feature import passes_guard
 from bot.i18n import Text
 from bot.models.members import Role
 from commands.governance.objections import permissions
-from commands.governance.objections.commands import UNRESOLVED
+from commands.governance.objections.commands import UNRESOLVED_STATUSES
 from commands.governance.objections.handlers import amendments
 from commands.governance.objections.views import cards
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.session import UnitOfWork
 
 
-def what_can_be_done(ctx: CommandContext[UnitOfWork], objection: Objection) -> Iterable[Button]:
+def list_objection_buttons(ctx: CommandContext[UnitOfWork], objection: Objection) -> Iterable[Button]:
     """Yield a button for each action that the caller can currently take on an objection or comment."""
-    if objection.state not in UNRESOLVED:
+    if objection.state not in UNRESOLVED_STATUSES:
         return
-    rank = ctx.membership_or_none.acts_as.rank if ctx.membership_or_none else -1
-    is_done = objection.was_asked_for and objection.answer_seq != 0
+    rank = ctx.membership_or_none.effective_role.rank if ctx.membership_or_none else -1
+    is_done = objection.is_public_comment and objection.response_seq != 0
     if (
         rank >= Role.MEMBER.rank
         and not is_done
         and passes_guard(permissions.require_can_respond, ctx, objection)
     ):
-        yield cards.button(objection, Text("Answer"), "objection answer")
+        yield cards.make_objection_button(objection, Text("Answer"), "objection answer")
     if rank >= Role.FACILITATOR.rank:
-        yield from amendments.buttons(ctx, objection)
+        yield from amendments.list_amendment_buttons(ctx, objection)
     if objection.state == ObjectionStatus.ANSWERED and passes_guard(
         permissions.require_can_maintain, ctx, objection
     ):
-        yield from cards.says(objection)
+        yield from cards.make_resolution_buttons(objection)
     if rank >= Role.MEMBER.rank and passes_guard(permissions.require_can_support, ctx, objection):
-        yield cards.button(objection, Text("Support"), "objection sign")
+        yield cards.make_objection_button(objection, Text("Support"), "objection sign")
     if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_overrule, ctx, objection):
-        yield cards.button(objection, Text("Overrule"), "objection rule")
-    if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_convert, ctx, objection):
-        yield cards.button(objection, Text("Treat as objection"), "objection treat")
+        yield cards.make_objection_button(objection, Text("Overrule"), "objection rule")
+    if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_escalate, ctx, objection):
+        yield cards.make_objection_button(objection, Text("Treat as objection"), "objection treat")
     if rank >= Role.FACILITATOR.rank and passes_guard(permissions.require_can_hide, ctx, objection):
-        yield cards.button(objection, Text("Hide"), "objection hide")
+        yield cards.make_objection_button(objection, Text("Hide"), "objection hide")
     if objection.unconfirmed and passes_guard(permissions.require_can_confirm, ctx, objection):
         payload = {"objection": objection.key, "seen": str(objection.text_seq)}
         yield make_button(Text("I wrote this"), "objection confirm", objection.group_id, **payload)
     is_party = ctx.membership_or_none is not None and ctx.membership.number in (
         objection.raised_by,
-        objection.asked_by,
+        objection.proposer,
     )
-    if objection.kept and rank >= Role.MEMBER.rank and (is_party or rank >= Role.FACILITATOR.rank):
-        yield cards.mediator(objection)
+    if objection.is_maintained and rank >= Role.MEMBER.rank and (is_party or rank >= Role.FACILITATOR.rank):
+        yield cards.make_mediator_button(objection)
     if passes_guard(permissions.require_can_withdraw, ctx, objection):
-        yield cards.button(objection, Text("Withdraw"), "objection withdraw")
+        yield cards.make_objection_button(objection, Text("Withdraw"), "objection withdraw")

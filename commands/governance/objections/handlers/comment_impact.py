@@ -10,64 +10,68 @@ from bot.framework import visibility
 from bot.framework.context import CommandContext
 from bot.i18n import Bold, LazyText, Text
 from bot.rendering.phrases import join_lines, text_or_erased
-from commands.polls.api.voting import author
+from commands.polls.api.voting import format_objection_author
 from storage.objections import comments
 from storage.objections.objections import Objection
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-MOST = 3
+MAX_CHANGES_IN_CHAT = 3
 """Maximum number of changed items in a chat. A web page shows all of them."""
-NAMED = 100
+MAX_CREDITED_COMMENTS = 100
 """Maximum number of comments that are credited for the change to one item."""
 
 
-def what_changed(ctx: CommandContext[UnitOfWork], poll: Poll) -> Iterable[Block]:
+def render_changes_since_comments(ctx: CommandContext[UnitOfWork], poll: Poll) -> Iterable[Block]:
     """Render what changed in each item since the public comment period, and which comments caused it.
 
     Nothing is rendered if the poll follows no earlier poll that the caller can see.
     """
-    earlier = polls.by_id(ctx.tx, poll.follows) if poll.follows else None
+    earlier = polls.find_by_id(ctx.tx, poll.previous_poll_id) if poll.previous_poll_id else None
     if earlier is None or not visibility.is_visible(ctx, "poll", earlier):
         return ()
-    before, after = _parts(ctx.tx, earlier), _parts(ctx.tx, poll)
+    before, after = _get_items_by_number(ctx.tx, earlier), _get_items_by_number(ctx.tx, poll)
     changes = [
         change
         for number in dict.fromkeys((*before, *after))
-        for change in _changed(ctx.tx, number, before.get(number), after.get(number))
+        for change in _format_item_change(ctx.tx, number, before.get(number), after.get(number))
     ]
     if not changes:
-        return (Paragraph(Text("The text is the same as in {poll}.", poll=earlier.short)),)
-    shown = changes if ctx.is_page else changes[:MOST]
+        return (Paragraph(Text("The text is the same as in {poll}.", poll=earlier.short_id)),)
+    shown = changes if ctx.is_page else changes[:MAX_CHANGES_IN_CHAT]
     more = len(changes) - len(shown)
-    title = Heading(Text("What changed since {poll}", poll=earlier.short))
+    title = Heading(Text("What changed since {poll}", poll=earlier.short_id))
     overflow = (Paragraph(Text("And {k} more.", k=more)),) if more else ()
     return title, *map(Paragraph, shown), *overflow
 
 
-def _parts(tx: UnitOfWork, poll: Poll) -> dict[str, Poll]:
+def _get_items_by_number(tx: UnitOfWork, poll: Poll) -> dict[str, Poll]:
     """Return a poll's items by number. A poll without items is its own item, with the number ""."""
-    return {item.part: item for item in polls.list_items(tx, poll.id)} if poll.parts else {"": poll}
+    return (
+        {item.item_number: item for item in polls.list_items(tx, poll.id)} if poll.item_count else {"": poll}
+    )
 
 
-def _changed(tx: UnitOfWork, part: str, before: Poll | None, now: Poll | None) -> Iterator[LazyText]:
-    pairs = [*differences(_text(before), _text(now))]
+def _format_item_change(
+    tx: UnitOfWork, number: str, before: Poll | None, after: Poll | None
+) -> Iterator[LazyText]:
+    pairs = [*diff_lines(_get_full_text(before), _get_full_text(after))]
     if not pairs:
         return
-    texts: list[LazyText] = [Text("{part}", part=Bold(Text("Part {part}", part=part)))] if part else []
+    texts: list[LazyText] = [Text("{part}", part=Bold(Text("Part {part}", part=number)))] if number else []
     for old, new in pairs:
         texts += [Text("Was: {text}", text=old)] if old else []
         texts += [Text("Now: {text}", text=new)] if new else []
-    accepted = comments.that_changed(tx, before.id, NAMED) if before else ()
-    yield join_lines(*texts, *map(_because, accepted))
+    accepted = comments.list_accepted(tx, before.id, MAX_CREDITED_COMMENTS) if before else ()
+    yield join_lines(*texts, *map(_format_credit, accepted))
 
 
-def _text(poll: Poll | None) -> str:
+def _get_full_text(poll: Poll | None) -> str:
     return f"{poll.question}\n{poll.text}" if poll else ""
 
 
-def differences(before: str, after: str) -> Iterator[tuple[str, str]]:
+def diff_lines(before: str, after: str) -> Iterator[tuple[str, str]]:
     """Yield the old and the new text of each changed run of lines. Either may be empty."""
     old, new = ([line for line in text.splitlines() if line.strip()] for text in (before, after))
     for operation, first, last, start, end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
@@ -75,6 +79,6 @@ def differences(before: str, after: str) -> Iterator[tuple[str, str]]:
             yield "\n".join(old[first:last]), "\n".join(new[start:end])
 
 
-def _because(comment: Objection) -> LazyText:
-    name, text = author(comment), text_or_erased(comment.text)
-    return Text("Because of {id}, {name}: {text}", id=comment.short, name=name, text=text)
+def _format_credit(comment: Objection) -> LazyText:
+    name, text = format_objection_author(comment), text_or_erased(comment.text)
+    return Text("Because of {id}, {name}: {text}", id=comment.short_id, name=name, text=text)

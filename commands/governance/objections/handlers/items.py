@@ -7,79 +7,84 @@ from dataclasses import replace
 
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument
 from bot.framework.context import CommandContext
-from bot.framework.form_limits import MOST_SUGGESTIONS
+from bot.framework.form_limits import MAX_SUGGESTIONS
 from bot.i18n import Text
 from bot.i18n.input_words import normalize_input
 from bot.models.interactions import FieldType, FormField, RequestSource, Suggestion
 from bot.rendering.phrases import join_lines
-from commands.governance.objections.commands import ObjectionKind, Raise
+from commands.governance.objections.commands import ObjectionKind, RaiseObjection
 from commands.polls.api import voting
-from commands.polls.api.voting import part_label
+from commands.polls.api.voting import format_item_label
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-_OFFERED, _LABEL, _SHOWN = 4, 40, 300
+_MAX_ITEM_BUTTONS, _MAX_LABEL_LENGTH, _MAX_QUOTE_LENGTH = 4, 40, 300
 """Number of items offered as buttons, and characters of a button's label and of the quoted objection."""
 
 
-def part_named(ctx: CommandContext[UnitOfWork], whole: Poll, typed: str) -> Poll:
+def get_named_item(ctx: CommandContext[UnitOfWork], parent: Poll, raw: str) -> Poll:
     """Return the item with the given number or title, as the caller sees it.
 
     Raises:
         CommandError: No item matches. The error asks for the item.
     """
-    items = polls.list_items(ctx.tx, whole.id, ctx.person.id)
-    number = typed.strip().casefold().removeprefix(f"{whole.short.casefold()}.")
-    match = next((item for item in items if number in (item.part, item.question.casefold())), None)
+    items = polls.list_items(ctx.tx, parent.id, ctx.person_id.id)
+    number = raw.strip().casefold().removeprefix(f"{parent.short_id.casefold()}.")
+    match = next((item for item in items if number in (item.item_number, item.question.casefold())), None)
     if match is None:
-        message = Text("There is no part {part} here.", part=typed)
-        raise invalid_argument("part", message if typed else Text("Which part do you mean?"))
+        message = Text("There is no part {part} here.", part=raw)
+        raise invalid_argument("part", message if raw else Text("Which part do you mean?"))
     return match
 
 
-def which_part(ctx: CommandContext[UnitOfWork], whole: Poll, field: FormField) -> FormField:
+def make_item_field(ctx: CommandContext[UnitOfWork], parent: Poll, field: FormField) -> FormField:
     """Turn a form field into a required choice of item: a menu if the items fit, or else a number."""
-    items = polls.list_items(ctx.tx, whole.id)
-    if len(items) >= MOST_SUGGESTIONS:
-        hint = Text("Its number, from {first} to {last}.", first=items[0].part, last=items[-1].part)
+    items = polls.list_items(ctx.tx, parent.id)
+    if len(items) >= MAX_SUGGESTIONS:
+        hint = Text(
+            "Its number, from {first} to {last}.", first=items[0].item_number, last=items[-1].item_number
+        )
         return replace(field, required=True, hint=hint)
-    choices = tuple(Suggestion(item.part, part_label(item)) for item in items)
+    choices = tuple(Suggestion(item.item_number, format_item_label(item)) for item in items)
     value = next(
-        (item.part for item in items if item.question.casefold() == field.value.casefold()), field.value
+        (item.item_number for item in items if item.question.casefold() == field.value.casefold()),
+        field.value,
     )
-    return replace(field, input=FieldType.MENU, required=True, choices=choices, value=value)
+    return replace(field, field_type=FieldType.SELECT, required=True, choices=choices, value=value)
 
 
-def with_part(ctx: CommandContext[UnitOfWork], command: Raise) -> Raise:
+def require_item_named(ctx: CommandContext[UnitOfWork], command: RaiseObjection) -> RaiseObjection:
     """Check that a typed objection to a multipart poll names an item.
 
     Raises:
         CommandError: It does not. The error offers items as buttons.
     """
-    if command.part or ctx.request.source is RequestSource.PRESS:
+    if command.part or ctx.request.source is RequestSource.CLICK:
         return command
-    raise _which_part(ctx, command)
+    raise _make_item_prompt(ctx, command)
 
 
-def _which_part(ctx: CommandContext[UnitOfWork], command: Raise) -> CommandError:
+def _make_item_prompt(ctx: CommandContext[UnitOfWork], command: RaiseObjection) -> CommandError:
     """Return an error that offers items to object to, starting with those that the text mentions."""
     normalized = normalize_input(command.text)
     items = [item for item in polls.list_items(ctx.tx, command.poll.id) if item.ended_at is None]
     items.sort(
         key=lambda item: (
             normalize_input(item.question) not in normalized
-            and item.part not in re.findall(r"[\d.]*\d", normalized)
+            and item.item_number not in re.findall(r"[\d.]*\d", normalized)
         )
     )
-    text = join_lines(Text("Which part do you object to?"), Text("“{text}”", text=command.text[:_SHOWN]))
+    text = join_lines(
+        Text("Which part do you object to?"), Text("“{text}”", text=command.text[:_MAX_QUOTE_LENGTH])
+    )
     labels = (
-        (Text("{n}. {topic}", n=item.part, topic=item.question[:_LABEL]), item.part)
-        for item in items[:_OFFERED]
+        (Text("{n}. {topic}", n=item.item_number, topic=item.question[:_MAX_LABEL_LENGTH]), item.item_number)
+        for item in items[:_MAX_ITEM_BUTTONS]
     )
     comment = voting.poll_button(
-        command.poll, Text("Post as comment"), Raise.path, kind=ObjectionKind.COMMENT.value
+        command.poll, Text("Post as comment"), RaiseObjection.path, kind=ObjectionKind.COMMENT.value
     )
     return CommandError(
-        text, ErrorCode.MALFORMED, (FieldError("part", text, tuple(labels), edits=True),), (comment,)
+        text, ErrorCode.MALFORMED, (FieldError("part", text, tuple(labels), offers_edit=True),), (comment,)
     )

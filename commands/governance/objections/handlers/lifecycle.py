@@ -16,27 +16,27 @@ from bot.framework.events import MembersRemoved
 from bot.framework.permissions import membership_required_error
 from bot.framework.quotas import DailyQuota, get_quota_start, require_quota
 from bot.framework.undo import make_undo_buttons, render_ended, undo_conflict_error
-from bot.i18n import LazyText, Plural, Text, verbatim
+from bot.i18n import LazyText, Plural, Text, verbatim_text
 from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, Role
 from bot.rendering import phrases
 from commands.governance.objections import lookup, permissions
 from commands.governance.objections.commands import (
-    UNRESOLVED,
-    Accept,
-    Answer,
-    Keep,
+    UNRESOLVED_STATUSES,
+    Attribution,
+    EscalateComment,
+    MaintainObjection,
     ObjectionKind,
-    Raise,
-    Rule,
-    Shown,
-    Sign,
-    Treat,
-    Withdraw,
+    OverruleObjection,
+    RaiseObjection,
+    ResolveObjection,
+    RespondToObjection,
+    SupportObjection,
+    WithdrawObjection,
 )
 from commands.governance.objections.handlers import amendments, anonymous, comments, items
-from commands.governance.objections.handlers.items import part_named, which_part
-from commands.governance.objections.notifications import ON_LIST
+from commands.governance.objections.handlers.items import get_named_item, make_item_field
+from commands.governance.objections.notifications import LIST_RESPONSE_MESSAGE
 from commands.governance.objections.views import cards
 from commands.polls.api import voting
 from commands.polls.api.voting import VoteChanged, guests
@@ -51,12 +51,12 @@ from storage.polls import alternates, polls, voter_rolls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-REWORDED = "objection.reworded"
-COMMENTS = DailyQuota(
+REWORDED_KIND = "objection.reworded"
+DAILY_COMMENT_QUOTA = DailyQuota(
     member=10,
-    new=3,
+    new_member=3,
     facilitator=50,
-    text=lambda n: Plural(
+    format_error=lambda n: Plural(
         "You posted {n} comment today. You can post more tomorrow.",
         "You posted {n} comments today. You can post more tomorrow.",
         n=n,
@@ -66,41 +66,45 @@ COMMENTS = DailyQuota(
 # Raising
 
 
-def raise_objection(ctx: CommandContext[UnitOfWork], command: Raise) -> Reply:
+def raise_objection(ctx: CommandContext[UnitOfWork], command: RaiseObjection) -> Reply:
     """Raise an objection or a comment, or reword the caller's existing one.
 
     An objection is also cast as the caller's vote if the poll's method has such a vote.
     """
     poll, kind = command.poll, command.kind
-    if poll.parts and (kind is ObjectionKind.OBJECTION or command.part):
-        command = items.with_part(ctx, command)
-        poll = part_named(ctx, poll, command.part)
+    if poll.item_count and (kind is ObjectionKind.OBJECTION or command.part):
+        command = items.require_item_named(ctx, command)
+        poll = get_named_item(ctx, poll, command.part)
         command = replace(command, poll=poll)
-    permissions.may_raise(ctx, poll, kind)
-    if kind is ObjectionKind.OBJECTION and command.shown is not Shown.NAME and poll.place is None:
+    permissions.require_can_raise(ctx, poll, kind)
+    if kind is ObjectionKind.OBJECTION and command.shown is not Attribution.NAME and poll.voter is None:
         # Joining, or reclaiming the vote from an alternate, in the same second would reveal the author.
-        anonymous.must_be_possible(ctx, poll, command.shown)
-    reclaims_vote = kind is ObjectionKind.OBJECTION and alternates.has_substitute(ctx.tx, poll, ctx.person.id)
-    if reclaims_vote:
-        poll = voting.return_own_place(ctx, poll)
-    participant = _speaker(ctx, poll, kind)
-    if kind is ObjectionKind.OBJECTION and poll.part and command.resolve:
-        amendments.must_be_new(ctx, poll, command.resolve, participant)
-    if kind is ObjectionKind.OBJECTION and (
-        command.shown is not Shown.NAME or anonymous.own(ctx, poll, participant)
-    ):
-        return _raise_without_name(ctx, command, participant)
-    earlier = _earlier(ctx, poll, participant, kind)
-    if ctx.membership_or_none is None and kind is ObjectionKind.COMMENT:
-        participant = guests.take_part(ctx)
-    text, remedy, organization = (
-        guests.without_links(ctx, raw) for raw in (command.text, command.resolve, command.organisation)
+        anonymous.require_attribution_allowed(ctx, poll, command.shown)
+    reclaims_vote = kind is ObjectionKind.OBJECTION and alternates.is_replaced_by_alternate(
+        ctx.tx, poll, ctx.person_id.id
     )
-    is_vote = kind is ObjectionKind.OBJECTION and voting.can_object(poll)
+    if reclaims_vote:
+        poll = voting.reclaim_own_vote(ctx, poll)
+    participant = _get_author_number(ctx, poll, kind)
+    if kind is ObjectionKind.OBJECTION and poll.item_number and command.resolve:
+        amendments.require_new_wording(ctx, poll, command.resolve, participant)
+    if kind is ObjectionKind.OBJECTION and (
+        command.shown is not Attribution.NAME or anonymous.find_anonymous_objection(ctx, poll, participant)
+    ):
+        return _raise_anonymously(ctx, command, participant)
+    earlier = _find_earlier_submission(ctx, poll, participant, kind)
+    if ctx.membership_or_none is None and kind is ObjectionKind.COMMENT:
+        participant = guests.ensure_participant(ctx)
+    text, remedy, organization = (
+        guests.disable_guest_links(ctx, raw) for raw in (command.text, command.resolve, command.organisation)
+    )
+    is_vote = kind is ObjectionKind.OBJECTION and voting.is_objection_a_vote(poll)
     is_new = reclaims_vote or (is_vote and not voting.has_objected(poll))
-    if not is_new and (reply := _repeated(ctx, earlier, text, remedy, command.opinion or "", organization)):
+    if not is_new and (
+        reply := _maintain_if_repeated(ctx, earlier, text, remedy, command.opinion or "", organization)
+    ):
         return reply
-    key = _store(
+    key = _store_objection(
         ctx,
         poll,
         participant,
@@ -109,45 +113,47 @@ def raise_objection(ctx: CommandContext[UnitOfWork], command: Raise) -> Reply:
         text,
         remedy,
         opinion=command.opinion or "",
-        organisation=organization,
+        organization=organization,
     )
     if is_vote:
         voting.cast_objection(ctx, poll, command.text)
-    responder = _asker(ctx, poll, participant)
+    responder = _get_responder_name(ctx, poll, participant)
     # Someone who used the form has just seen the remedy there.
     remedy = command.resolve if ctx.is_typed else ""
-    posted = cards.posted(poll, kind, key, command.text, remedy, responder, is_no=voting.counts_as_no(poll))
-    return Reply(posted, otherwise=cards.withdrawal(poll, key))
+    posted = cards.render_posted(
+        poll, kind, key, command.text, remedy, responder, counts_as_no=voting.does_objection_count_as_no(poll)
+    )
+    return Reply(posted, undo_button=cards.make_withdraw_button(poll, key))
 
 
-def _raise_without_name(ctx: CommandContext[UnitOfWork], command: Raise, participant: int) -> Reply:
+def _raise_anonymously(ctx: CommandContext[UnitOfWork], command: RaiseObjection, participant: int) -> Reply:
     """Raise or reword an anonymous objection. It blocks, but is not a vote, because votes carry names."""
-    poll, earlier = command.poll, anonymous.own(ctx, command.poll, participant)
+    poll, earlier = command.poll, anonymous.find_anonymous_objection(ctx, command.poll, participant)
     if earlier is None:
-        anonymous.must_be_possible(ctx, poll, command.shown)
-        anonymous.must_not_be_named(ctx, poll, participant)
+        anonymous.require_attribution_allowed(ctx, poll, command.shown)
+        anonymous.require_no_named_objection(ctx, poll, participant)
     elif earlier.state == ObjectionStatus.OVERRULED:
         raise CommandError(
-            Text("{name} overruled your objection.", name=phrases.name_or_erased(earlier.ruler))
+            Text("{name} overruled your objection.", name=phrases.name_or_erased(earlier.ruled_by_name))
         )
-    if reply := _repeated(ctx, earlier, command.text, command.resolve):
+    if reply := _maintain_if_repeated(ctx, earlier, command.text, command.resolve):
         return reply
-    number = earlier.raised_by if earlier else anonymous.add(ctx, poll, command.shown)
-    key = _store(
+    number = earlier.raised_by if earlier else anonymous.add_pseudonym(ctx, poll, command.shown)
+    key = _store_objection(
         ctx, poll, number, ObjectionKind.OBJECTION, earlier, command.text, command.resolve, has_name=False
     )
     if earlier is None:
-        anonymous.keep_author(ctx, key, participant)
-    return Reply(cards.posted_without_name(poll, key, command.text))
+        anonymous.store_author(ctx, key, participant)
+    return Reply(cards.render_posted_anonymously(poll, key, command.text))
 
 
-def _repeated(
+def _maintain_if_repeated(
     ctx: CommandContext[UnitOfWork],
-    own: Objection | None,
+    earlier: Objection | None,
     text: str,
-    resolve: str,
+    remedy: str,
     opinion: str = "",
-    organisation: str = "",
+    organization: str = "",
 ) -> Reply | None:
     """Maintain an answered objection that is raised again unchanged, so that its response is kept.
 
@@ -157,16 +163,19 @@ def _repeated(
     Raises:
         CommandError: The content is unchanged and there is nothing to maintain.
     """
-    if own is None or own.state not in UNRESOLVED:
+    if earlier is None or earlier.state not in UNRESOLVED_STATUSES:
         return None
-    old, new = (own.text, own.resolve, own.opinion, own.organisation), (text, resolve, opinion, organisation)
-    if old == new and own.state == ObjectionStatus.ANSWERED and own.kind == ObjectionKind.OBJECTION:
-        return keep(ctx, Keep(objection=own))
+    old, new = (
+        (earlier.text, earlier.remedy, earlier.opinion, earlier.organization),
+        (text, remedy, opinion, organization),
+    )
+    if old == new and earlier.state == ObjectionStatus.ANSWERED and earlier.kind == ObjectionKind.OBJECTION:
+        return maintain_objection(ctx, MaintainObjection(objection=earlier))
     require_change(old, new)
     return None
 
 
-def _earlier(
+def _find_earlier_submission(
     ctx: CommandContext[UnitOfWork], poll: Poll, participant: int, kind: ObjectionKind
 ) -> Objection | None:
     """Return the participant's existing objection or comment on a poll, or None.
@@ -174,13 +183,13 @@ def _earlier(
     Raises:
         CommandError: Their objection was overruled, or a comment quota is exhausted.
     """
-    earlier = objections.of_person(ctx.tx, poll.id, participant, kind)
+    earlier = objections.find_by_author(ctx.tx, poll.id, participant, kind)
     if earlier is not None and earlier.state == ObjectionStatus.OVERRULED:
         text = Text(
             "{name} overruled your objection. You can add a comment.",
-            name=phrases.name_or_erased(earlier.ruler),
+            name=phrases.name_or_erased(earlier.ruled_by_name),
         )
-        raise CommandError(text, buttons=(_comment(poll),))
+        raise CommandError(text, buttons=(_make_comment_button(poll),))
     if kind is ObjectionKind.COMMENT:
         membership = (
             memberships.find_latest_by_number(ctx.tx, poll.group_id, participant)
@@ -189,74 +198,80 @@ def _earlier(
         )
         # Rewording counts towards the quota, because every version stays in the audit log.
         if membership is not None:
-            written, *_ = ctx.tx.done(poll.group_id, membership, (REWORDED,), get_quota_start(ctx), ctx.now)
+            written, *_ = ctx.tx.count_recent_entries(
+                poll.group_id, membership, (REWORDED_KIND,), get_quota_start(ctx), ctx.now
+            )
         else:
-            written = objections.comments_since(ctx.tx, poll.group_id, participant, get_quota_start(ctx))
-        require_quota(ctx, COMMENTS, spent=written)
+            written = objections.count_comments_since(
+                ctx.tx, poll.group_id, participant, get_quota_start(ctx)
+            )
+        require_quota(ctx, DAILY_COMMENT_QUOTA, used=written)
         if earlier is None:
-            comments.must_have_room(ctx, poll)
+            comments.require_comment_capacity(ctx, poll)
     return earlier
 
 
-def _speaker(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> int:
+def _get_author_number(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ObjectionKind) -> int:
     """Return the participant number to raise it under, or 0 for a visitor who has none yet.
 
     Raises:
         CommandError: The caller is not eligible. Voters can object, and any reader can comment.
     """
-    if poll.place is not None:
-        return poll.place.number
+    if poll.voter is not None:
+        return poll.voter.number
     if kind is ObjectionKind.COMMENT:
-        guests.must_be_welcome(ctx)
-        return guests.own_number(ctx) or 0
+        guests.require_not_removed(ctx)
+        return guests.find_caller_participant(ctx) or 0
     if ctx.membership_or_none is None:
         if (
-            ctx.person.waits or ctx.group.stage is GroupStatus.FORMING
+            ctx.person_id.is_pending or ctx.group.status is GroupStatus.FORMING
         ):  # Once admitted, they will be able to object to this poll too.
-            raise membership_required_error(ctx, Raise)
+            raise membership_required_error(ctx, RaiseObjection)
         join = make_button(Text("Join"), "member join", poll.group_id)
-        raise permission_denied(Text("Only members can object. You can add a comment."), _comment(poll), join)
-    if not alternates.has_substitute(ctx.tx, poll, ctx.person.id):
         raise permission_denied(
-            Text("You cannot vote on this poll, but you can add a comment."), _comment(poll)
+            Text("Only members can object. You can add a comment."), _make_comment_button(poll), join
+        )
+    if not alternates.is_replaced_by_alternate(ctx.tx, poll, ctx.person_id.id):
+        raise permission_denied(
+            Text("You cannot vote on this poll, but you can add a comment."), _make_comment_button(poll)
         )
     return ctx.membership.number
 
 
-def _comment(poll: Poll) -> Button:
+def _make_comment_button(poll: Poll) -> Button:
     return voting.poll_button(
         poll, Text("Add a comment"), "objection raise", kind=ObjectionKind.COMMENT.value
     )
 
 
-def _store(
+def _store_objection(
     ctx: CommandContext[UnitOfWork],
     poll: Poll,
     participant: int,
     kind: ObjectionKind,
     earlier: Objection | None,
     text: str,
-    resolve: str,
+    remedy: str,
     *,
     has_name: bool = True,
     opinion: str = "",
-    organisation: str = "",
+    organization: str = "",
 ) -> str:
     """Store a new objection or comment, or a new text for `earlier`, and return its key."""
     tx, key = ctx.tx, earlier.key if earlier else ctx.generate_key()
-    number = earlier.number if earlier else short_ids.next_number(tx, poll.group_id, "objection")
+    number = earlier.number if earlier else short_ids.allocate_number(tx, poll.group_id, "objection")
     seq = audit.log_event(
         ctx,
-        REWORDED if earlier else "objection.raised",
-        audit.NewEntity(poll.group_id, f"O-{number}"),
-        {"poll": poll.short, "kind": kind.value},
-        by=participant,
+        REWORDED_KIND if earlier else "objection.raised",
+        audit.AuditSubject(poll.group_id, f"O-{number}"),
+        {"poll": poll.short_id, "kind": kind.value},
+        actor=participant,
         text=text,
-        resolve=resolve,
-        organisation=organisation,
+        resolve=remedy,
+        organisation=organization,
     )
     if earlier is not None:
-        objections.reword(tx, earlier.id, seq, opinion)
+        objections.update_text(tx, earlier.id, seq, opinion)
     else:
         row = ObjectionRow(
             key=key,
@@ -267,10 +282,10 @@ def _store(
             raised_by=participant,
             raised_at=ctx.now,
             text_seq=seq,
-            stakeholder=_stakeholder(ctx, poll) if has_name else "",
-            nameless=not has_name,
+            stakeholder=_get_stakeholder(ctx, poll) if has_name else "",
+            is_anonymous=not has_name,
             opinion=opinion,
-            was_asked_for=poll.method == polls.COMMENTS,
+            is_public_comment=poll.method == polls.PUBLIC_COMMENT_METHOD,
         )
         tx.add(row)
     if (
@@ -278,78 +293,78 @@ def _store(
     ):  # A visitor must learn nothing about the group's channels.
         outbox.refresh_cards(tx, "poll card", poll.key)
     else:
-        outbox.post_on_cards(tx, "poll card", poll.key, ctx.now)
+        outbox.enqueue_card_edits(tx, "poll card", poll.key, ctx.now)
     if kind is ObjectionKind.OBJECTION:
-        voting.put_off(ctx, poll)
-    delivery_log.wake_participants(tx, poll.group_id, {poll.opener} - {participant}, ctx.now)
+        voting.postpone_for_objection(ctx, poll)
+    delivery_log.wake_participants(tx, poll.group_id, {poll.proposer} - {participant}, ctx.now)
     return key
 
 
-def _stakeholder(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
+def _get_stakeholder(ctx: CommandContext[UnitOfWork], poll: Poll) -> str:
     """Return the stakeholder group that the caller represents in a poll, or ""."""
-    if poll.place is not None:
-        return voter_rolls.stakeholder_of(ctx.tx, poll.id, poll.place.seat_id)
+    if poll.voter is not None:
+        return voter_rolls.get_stakeholder(ctx.tx, poll.id, poll.voter.membership_id)
     return ctx.membership_or_none.stakeholder if ctx.membership_or_none else ""
 
 
-def _asker(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> str:
+def _get_responder_name(ctx: CommandContext[UnitOfWork], poll: Poll, participant: int) -> str:
     """Return the proposer's name, or "" if the proposer has left or is the objector."""
-    proposer = memberships.find_by_number(ctx.tx, poll.group_id, poll.opener)
+    proposer = memberships.find_by_number(ctx.tx, poll.group_id, poll.proposer)
     return proposer.name if proposer is not None and proposer.number != participant else ""
 
 
-def vote_changed(ctx: CommandContext[UnitOfWork], event: VoteChanged) -> LazyText | None:
+def sync_objection_with_vote(ctx: CommandContext[UnitOfWork], event: VoteChanged) -> LazyText | None:
     """Raise, reword or withdraw a voter's objection to match their changed vote.
 
     Returns:
         A notice for the voter, or None if there is nothing to tell them.
     """
-    poll, participant, reason = event.poll, event.participant, event.now
-    objection = objections.of_person(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
+    poll, participant, reason = event.poll, event.participant, event.new_objection
+    objection = objections.find_by_author(ctx.tx, poll.id, participant, ObjectionKind.OBJECTION)
     if reason is None:
-        if event.was is None or objection is None or objection.state not in UNRESOLVED:
+        if event.old_objection is None or objection is None or objection.state not in UNRESOLVED_STATUSES:
             return None
-        _settle(ctx, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
+        _settle_objection(ctx, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
         return Text("Your objection is withdrawn.")
-    anonymous.must_not_double(ctx, poll, participant)
+    anonymous.require_no_anonymous_objection(ctx, poll, participant)
     if objection is not None and objection.state == ObjectionStatus.OVERRULED:
         return Text(
             "{name} overruled your objection, so it does not block.",
-            name=phrases.name_or_erased(objection.ruler),
+            name=phrases.name_or_erased(objection.ruled_by_name),
         )
-    if objection is not None and objection.state in UNRESOLVED and objection.text == reason:
+    if objection is not None and objection.state in UNRESOLVED_STATUSES and objection.text == reason:
         return None
-    _store(
+    _store_objection(
         ctx,
         poll,
         participant,
         ObjectionKind.OBJECTION,
         objection,
         reason,
-        objection.resolve if objection else "",
+        objection.remedy if objection else "",
     )
-    return cards.is_posted(reason, _asker(ctx, poll, participant))
+    return cards.format_posted(reason, _get_responder_name(ctx, poll, participant))
 
 
 # Acting on an objection
 
 
-def _tell(ctx: CommandContext[UnitOfWork], objection: Objection, participant: int, by: int) -> None:
+def _notify(ctx: CommandContext[UnitOfWork], objection: Objection, participant: int, actor: int) -> None:
     """Notify a participant, unless they are the actor."""
-    delivery_log.wake_participants(ctx.tx, objection.group_id, {participant} - {by}, ctx.now)
+    delivery_log.wake_participants(ctx.tx, objection.group_id, {participant} - {actor}, ctx.now)
 
 
-def sign(ctx: CommandContext[UnitOfWork], command: Sign) -> Reply:
+def support_objection(ctx: CommandContext[UnitOfWork], command: SupportObjection) -> Reply:
     """Add the caller as a supporter of someone else's objection."""
     objection = command.objection
     permissions.require_can_support(ctx, objection)
     audit.log_event(ctx, "objection.signed", objection)
-    objections.support(ctx.tx, objection.id, ctx.membership.number)
+    objections.set_support(ctx.tx, objection.id, ctx.membership.number)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    return Reply.of(Text("You support this objection."))
+    return Reply.from_text(Text("You support this objection."))
 
 
-def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
+def respond_to_objection(ctx: CommandContext[UnitOfWork], command: RespondToObjection) -> Reply:
     """Record a response to an objection or comment, and notify its author.
 
     The response to a comment from a mailing list is also sent to that list.
@@ -357,65 +372,79 @@ def answer(ctx: CommandContext[UnitOfWork], command: Answer) -> Reply:
     objection, actor, resolution = command.objection, ctx.membership.number, command.resolution
     permissions.require_can_respond(ctx, objection)
     if objection.state != ObjectionStatus.OPEN and not command.others:
-        require_change((objection.answer, objection.resolution), (command.text, resolution))
-    if objection.was_asked_for:
-        return comments.answer(ctx, command)
+        require_change((objection.response, objection.resolution), (command.text, resolution))
+    if objection.is_public_comment:
+        return comments.respond_to_comments(ctx, command)
     facts = {"resolution": resolution.value}
     seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=command.text)
-    objections.answer(ctx.tx, objection.id, resolution, actor, seq)
+    objections.record_response(ctx.tx, objection.id, resolution, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    if objection.heard_at:
-        list_address = str(MessageRef.parse(objection.heard_at).channel)
+    if objection.list_post:
+        list_address = str(MessageRef.parse(objection.list_post).channel)
         outbox.enqueue_message(
-            ctx.tx, ON_LIST, f"{objection.group_id}/{objection.key}", list_address, ctx.now
+            ctx.tx, LIST_RESPONSE_MESSAGE, f"{objection.group_id}/{objection.key}", list_address, ctx.now
         )
-    _tell(ctx, objection, lookup.resolve_author(ctx, objection), actor)
-    return Reply(cards.answered(objection, resolution, command.text))
+    _notify(ctx, objection, lookup.find_author_number(ctx, objection), actor)
+    return Reply(cards.render_response_sent(objection, resolution, command.text))
 
 
-def accept(ctx: CommandContext[UnitOfWork], command: Accept) -> Reply:
+def resolve_objection(ctx: CommandContext[UnitOfWork], command: ResolveObjection) -> Reply:
     """Mark the caller's objection as resolved, and invite them to vote again."""
     objection = command.objection
-    permissions.may_resolve(ctx, objection)
-    _settle(ctx, objection, "objection.accepted", ObjectionStatus.RESOLVED)
-    _tell(ctx, objection, objection.answered_by, objection.raised_by)
-    return Reply(cards.resolved(objection, (*_votes_again(ctx, objection), *_undo(ctx, Accept, objection))))
+    permissions.require_can_resolve(ctx, objection)
+    _settle_objection(ctx, objection, "objection.accepted", ObjectionStatus.RESOLVED)
+    _notify(ctx, objection, objection.responded_by, objection.raised_by)
+    return Reply(
+        cards.render_resolved(
+            objection,
+            (
+                *_release_objection_vote(ctx, objection),
+                *_make_restore_buttons(ctx, ResolveObjection, objection),
+            ),
+        )
+    )
 
 
-def _votes_again(ctx: CommandContext[UnitOfWork], objection: Objection) -> tuple[Button, ...]:
+def _release_objection_vote(ctx: CommandContext[UnitOfWork], objection: Objection) -> tuple[Button, ...]:
     """Withdraw the caller's objecting vote and return vote buttons. A comment leaves the vote unchanged."""
-    return voting.stop_objecting(ctx, objection.poll_key) if objection.kind == ObjectionKind.OBJECTION else ()
+    return (
+        voting.withdraw_objection_vote(ctx, objection.poll_key)
+        if objection.kind == ObjectionKind.OBJECTION
+        else ()
+    )
 
 
-def keep(ctx: CommandContext[UnitOfWork], command: Keep) -> Reply:
+def maintain_objection(ctx: CommandContext[UnitOfWork], command: MaintainObjection) -> Reply:
     """Reopen the caller's objection after a response, so that it needs another response."""
     objection = command.objection
     permissions.require_can_maintain(ctx, objection)
-    audit.log_event(ctx, "objection.kept", objection, by=objection.raised_by)
-    objections.move(ctx.tx, objection.id, ObjectionStatus.OPEN)
+    audit.log_event(ctx, "objection.kept", objection, actor=objection.raised_by)
+    objections.set_status(ctx.tx, objection.id, ObjectionStatus.OPEN)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    _tell(ctx, objection, objection.asked_by, objection.raised_by)
+    _notify(ctx, objection, objection.proposer, objection.raised_by)
     stays = Paragraph(Text("Your objection stays open."))
     is_named_member = (
-        not objection.nameless
+        not objection.is_anonymous
         and ctx.membership_or_none is not None
         and ctx.membership.role is not Role.OBSERVER
     )
-    return Reply((stays, ButtonRow((cards.mediator(objection),))) if is_named_member else (stays,))
+    return Reply(
+        (stays, ButtonRow((cards.make_mediator_button(objection),))) if is_named_member else (stays,)
+    )
 
 
-def rule(ctx: CommandContext[UnitOfWork], command: Rule) -> Reply:
+def overrule_objection(ctx: CommandContext[UnitOfWork], command: OverruleObjection) -> Reply:
     """Overrule an objection as a neutral facilitator, and notify its author of the reason."""
     objection, actor = command.objection, ctx.membership.number
     permissions.require_can_overrule(ctx, objection)
     seq = audit.log_event(ctx, "objection.ruled", objection, ruling=command.text)
-    objections.overrule(ctx.tx, objection.id, actor, seq)
+    objections.overrule_objection(ctx.tx, objection.id, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    _tell(ctx, objection, lookup.resolve_author(ctx, objection), actor)
+    _notify(ctx, objection, lookup.find_author_number(ctx, objection), actor)
     confirmation = Text(
         "Overruled. {name} is told, with your reason.", name=phrases.name_or_erased(objection.name)
     )
-    undo = _undo(ctx, Rule, objection)
+    undo = _make_restore_buttons(ctx, OverruleObjection, objection)
     return Reply(
         (
             Paragraph(confirmation),
@@ -424,34 +453,45 @@ def rule(ctx: CommandContext[UnitOfWork], command: Rule) -> Reply:
     )
 
 
-def treat(ctx: CommandContext[UnitOfWork], command: Treat) -> Reply:
+def escalate_comment(ctx: CommandContext[UnitOfWork], command: EscalateComment) -> Reply:
     """Turn a non-voter's comment into a blocking objection in their name."""
     objection = command.objection
-    permissions.require_can_convert(ctx, objection)
+    permissions.require_can_escalate(ctx, objection)
     audit.log_event(ctx, "objection.treated", objection)
     objections.treat_as_objection(ctx.tx, objection.id)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     poll = polls.find_in_any_group(ctx.tx, objection.poll_key)
     if poll is not None and poll.state == "open":
-        voting.put_off(ctx, poll)
-    _tell(ctx, objection, objection.raised_by, ctx.membership.number)
-    return Reply.of(Text("This is an objection of {name} now.", name=phrases.name_or_erased(objection.name)))
+        voting.postpone_for_objection(ctx, poll)
+    _notify(ctx, objection, objection.raised_by, ctx.membership.number)
+    return Reply.from_text(
+        Text("This is an objection of {name} now.", name=phrases.name_or_erased(objection.name))
+    )
 
 
-def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
+def withdraw_objection(ctx: CommandContext[UnitOfWork], command: WithdrawObjection) -> Reply:
     """Withdraw the caller's own objection, or their support for someone else's."""
-    objection, participant = command.objection, guests.own_number(ctx)
+    objection, participant = command.objection, guests.find_caller_participant(ctx)
     permissions.require_can_withdraw(ctx, objection)
-    if permissions.is_own(ctx, objection):
-        _settle(ctx, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
+    if permissions.is_author(ctx, objection):
+        _settle_objection(ctx, objection, "objection.withdrawn", ObjectionStatus.WITHDRAWN)
         return Reply(
-            cards.withdrawn(objection, (*_votes_again(ctx, objection), *_undo(ctx, Withdraw, objection)))
+            cards.render_withdrawn(
+                objection,
+                (
+                    *_release_objection_vote(ctx, objection),
+                    *_make_restore_buttons(ctx, WithdrawObjection, objection),
+                ),
+            )
         )
     assert participant is not None, "who supports it has a number"
-    audit.log_event(ctx, "objection.unsigned", objection, by=participant)
-    objections.support(ctx.tx, objection.id, participant, gone=True)
+    audit.log_event(ctx, "objection.unsigned", objection, actor=participant)
+    objections.set_support(ctx.tx, objection.id, participant, is_withdrawn=True)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
-    undo = make_inverse_buttons(Sign.path, *cards.button(objection, Text("Undo"), Sign.path).values)
+    undo = make_inverse_buttons(
+        SupportObjection.path,
+        *cards.make_objection_button(objection, Text("Undo"), SupportObjection.path).values,
+    )
     return Reply(
         render_ended(
             Text("You no longer support this objection."),
@@ -461,158 +501,175 @@ def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
     )
 
 
-def _undo(
+def _make_restore_buttons(
     ctx: CommandContext[UnitOfWork], command: type[Command], objection: Objection
 ) -> tuple[Button, ...]:
-    if objection.nameless and command is not Rule:
+    if objection.is_anonymous and command is not OverruleObjection:
         return ()  # The stored undo data would reveal the author, who can object again instead.
     return make_undo_buttons(
         ctx,
         command,
         objection=objection.key,
         state=objection.state,
-        by_author=command is not Rule,
+        by_author=command is not OverruleObjection,
         poll_state=objection.poll_state,
     )
 
 
-def restore(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def restore_objection(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo the resolution, withdrawal or overruling of an objection.
 
     If its author restores it, it becomes their vote again. Restoring it shortly before the poll closes
     extends the deadline.
     """
-    tx, objection = ctx.tx, objections.by_key(ctx.tx, ctx.group.id, before["objection"])
+    tx, objection = ctx.tx, objections.find_by_key(ctx.tx, ctx.group.id, undo_data["objection"])
     ended_as = (
         (ObjectionStatus.RESOLVED, ObjectionStatus.WITHDRAWN)
-        if before["by_author"]
+        if undo_data["by_author"]
         else (ObjectionStatus.OVERRULED,)
     )
     if objection is None or objection.state not in ended_as:
         raise undo_conflict_error()
-    poll = polls.find_in_any_group(tx, objection.poll_key, ctx.person.id)
+    poll = polls.find_in_any_group(tx, objection.poll_key, ctx.person_id.id)
     assert poll is not None, "a poll is never deleted"
     is_objection = objection.kind == ObjectionKind.OBJECTION
-    if is_objection and before["poll_state"] == "open":
-        permissions.may_object(ctx, poll)  # A poll that has closed since was counted without the objection.
-    permissions.must_be_live(ctx, objection.model_copy(update={"state": ObjectionStatus(before["state"])}))
-    if before["by_author"] and is_objection and poll.state == "open":
-        if alternates.has_substitute(tx, poll, ctx.person.id):
-            poll = voting.return_own_place(ctx, poll)
-        anonymous.must_not_double(ctx, poll, _speaker(ctx, poll, ObjectionKind.OBJECTION))
-        if voting.can_object(poll):
+    if is_objection and undo_data["poll_state"] == "open":
+        permissions.require_open_for_objections(
+            ctx, poll
+        )  # A poll that has closed since was counted without the objection.
+    permissions.require_unresolved(
+        ctx, objection.model_copy(update={"state": ObjectionStatus(undo_data["state"])})
+    )
+    if undo_data["by_author"] and is_objection and poll.state == "open":
+        if alternates.is_replaced_by_alternate(tx, poll, ctx.person_id.id):
+            poll = voting.reclaim_own_vote(ctx, poll)
+        anonymous.require_no_anonymous_objection(
+            ctx, poll, _get_author_number(ctx, poll, ObjectionKind.OBJECTION)
+        )
+        if voting.is_objection_a_vote(poll):
             voting.cast_objection(ctx, poll, objection.text)
-    if not before["by_author"] and voting.can_object(poll):
+    if not undo_data["by_author"] and voting.is_objection_a_vote(poll):
         voter = polls.find_voter(tx, poll.id, objection.raised_by)
         if voter is not None and voter.choice not in (None, "", "object"):
             raise undo_conflict_error()  # The author has since cast a different vote.
-    actor = objection.raised_by if before["by_author"] else ctx.membership.number
-    seq = audit.log_event(ctx, "objection.restored", objection, by=actor)
-    objections.restore(tx, objection.id, ObjectionStatus(before["state"]))
+    actor = objection.raised_by if undo_data["by_author"] else ctx.membership.number
+    seq = audit.log_event(ctx, "objection.restored", objection, actor=actor)
+    objections.restore_status(tx, objection.id, ObjectionStatus(undo_data["state"]))
     if is_objection and poll.state == "open":
-        voting.put_off(ctx, poll)
+        voting.postpone_for_objection(ctx, poll)
     outbox.refresh_cards(tx, "poll card", objection.poll_key)
-    if not before["by_author"] and not objection.nameless:
+    if not undo_data["by_author"] and not objection.is_anonymous:
         change_notices.add_change_notice(
             ctx,
             seq,
             objection.text,
             notifications.list_person_ids(tx, objection.group_id, [objection.raised_by]),
         )
-    return Reply.of(Text("It stands again: {text}", text=phrases.text_or_erased(objection.text)))
+    return Reply.from_text(Text("It stands again: {text}", text=phrases.text_or_erased(objection.text)))
 
 
-def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def void_outsider_objections(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Withdraw the objections and support of removed members who were never entitled to join."""
-    for participant in event.participants if event.never else ():
-        for objection in objections.live_with(ctx.tx, ctx.group.id, participant):
+    for participant in event.participants if event.never_eligible else ():
+        for objection in objections.list_unresolved_for_participant(ctx.tx, ctx.group.id, participant):
             if objection.raised_by == participant:
-                _settle(
-                    ctx, objection, "objection.voided", ObjectionStatus.WITHDRAWN, by=ctx.membership.number
+                _settle_objection(
+                    ctx, objection, "objection.voided", ObjectionStatus.WITHDRAWN, actor=ctx.membership.number
                 )
             else:
-                objections.support(ctx.tx, objection.id, participant, gone=True)
+                objections.set_support(ctx.tx, objection.id, participant, is_withdrawn=True)
                 outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
 
 
-def _settle(
-    ctx: CommandContext[UnitOfWork], objection: Objection, entry: str, state: ObjectionStatus, *, by: int = 0
+def _settle_objection(
+    ctx: CommandContext[UnitOfWork],
+    objection: Objection,
+    audit_kind: str,
+    status: ObjectionStatus,
+    *,
+    actor: int = 0,
 ) -> None:
     """End an objection and notify its supporters, who may now want to raise their own."""
-    audit.log_event(ctx, entry, objection, by=by or objection.raised_by)
-    objections.move(ctx.tx, objection.id, state)
+    audit.log_event(ctx, audit_kind, objection, actor=actor or objection.raised_by)
+    objections.set_status(ctx.tx, objection.id, status)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     # The author may need to be reminded to vote again.
     delivery_log.wake_participants(ctx.tx, objection.group_id, [objection.raised_by], ctx.now)
-    for supporter in objections.supporters(ctx.tx, objection.poll_id):
-        if supporter.objection_id == objection.id and not supporter.gone:
-            _tell(ctx, objection, supporter.participant, objection.raised_by)
+    for supporter in objections.list_supporters(ctx.tx, objection.poll_id):
+        if supporter.objection_id == objection.id and not supporter.is_withdrawn:
+            _notify(ctx, objection, supporter.participant, objection.raised_by)
 
 
 # Forms, and the bare command
 
 
-def objection_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def customize_objection_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Adapt the objection form to the poll, and prefill it with the caller's earlier text.
 
     Raises:
         CommandError: The caller cannot object to, or comment on, this poll.
     """
-    poll: Poll | None = known.get("poll")
+    poll: Poll | None = arguments.get("poll")
     if poll is None:
-        return window
-    kind = known.get("kind", ObjectionKind.OBJECTION)
-    permissions.may_raise(ctx, poll, kind)
+        return form
+    kind = arguments.get("kind", ObjectionKind.OBJECTION)
+    permissions.require_can_raise(ctx, poll, kind)
     # Checking now spares the caller from writing a text that would be rejected.
-    earlier = _earlier(ctx, poll, _speaker(ctx, poll, kind), kind)
+    earlier = _find_earlier_submission(ctx, poll, _get_author_number(ctx, poll, kind), kind)
     if kind is ObjectionKind.COMMENT:
-        filled = window.filled({"text": earlier.text}) if earlier else window
-        return comments.window(ctx, poll, filled, earlier)
-    title = Text("Object to one part") if poll.parts else Text("Object to {poll}", poll=poll.short)
-    attributions = anonymous.ways(ctx, poll) if earlier is None else ()
-    is_shown = {"part": poll.parts > 0, "shown": bool(attributions)}
-    fields = [field for field in window.fields if is_shown.get(field.name, True)]
+        filled = form.with_initial_values({"text": earlier.text}) if earlier else form
+        return comments.make_comment_form(ctx, poll, filled, earlier)
+    title = Text("Object to one part") if poll.item_count else Text("Object to {poll}", poll=poll.short_id)
+    attributions = anonymous.list_attribution_choices(ctx, poll) if earlier is None else ()
+    is_shown = {"part": poll.item_count > 0, "shown": bool(attributions)}
+    fields = [field for field in form.fields if is_shown.get(field.name, True)]
     fields = [replace(field, choices=attributions) if field.name == "shown" else field for field in fields]
-    fields = [which_part(ctx, poll, field) if field.name == "part" else field for field in fields]
-    if poll.parts or poll.part:
+    fields = [make_item_field(ctx, poll, field) if field.name == "part" else field for field in fields]
+    if poll.item_count or poll.item_number:
         label, hint = Text("What should it say?"), Text("The whole new text of the part.")
         fields = [
             replace(field, label=label, hint=hint) if field.name == "resolve" else field for field in fields
         ]
-    window = replace(window, fields=tuple(fields))
-    values = {"text": earlier.text, "resolve": earlier.resolve} if earlier else {}
-    window = replace(window.filled(values), title=title)
+    form = replace(form, fields=tuple(fields))
+    values = {"text": earlier.text, "resolve": earlier.remedy} if earlier else {}
+    form = replace(form.with_initial_values(values), title=title)
     if ctx.group.public_from is None and not attributions:
-        return window
+        return form
     if ctx.group.public_from is None:
         hint = Text("Your reason is shown at once.")
     elif attributions:
         hint = Text("Your reason is shown at once, also on the web.")
     else:
         hint = Text("Your name and reason are shown at once, also on the web.")
-    return window.map_fields(lambda field: replace(field, hint=hint) if field.name == "text" else field)
+    return form.map_fields(lambda field: replace(field, hint=hint) if field.name == "text" else field)
 
 
-def answer_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], window: Form) -> Form:
+def customize_response_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Adapt the response form to an objection. Only public comments can be answered in bulk."""
-    objection: Objection | None = known.get("objection")
-    if objection is not None and objection.was_asked_for:
-        return comments.answer_window(ctx, objection, window)
-    window = replace(window, fields=tuple(field for field in window.fields if field.name != "others"))
+    objection: Objection | None = arguments.get("objection")
+    if objection is not None and objection.is_public_comment:
+        return comments.make_bulk_response_form(ctx, objection, form)
+    form = replace(form, fields=tuple(field for field in form.fields if field.name != "others"))
     if objection is None:
-        return window
-    return replace(window, title=Text("Answer {name}", name=phrases.name_or_erased(objection.name)))
+        return form
+    return replace(form, title=Text("Answer {name}", name=phrases.name_or_erased(objection.name)))
 
 
-def open_proposals(ctx: CommandContext[UnitOfWork]) -> Reply | None:
+def show_open_proposals(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     """Reply to a bare `/object` with a menu of the caller's open polls, or None for an unknown caller."""
-    if ctx.person.id is None:
+    if ctx.person_id.id is None:
         return None
-    on_roll, _ = polls.open_for(ctx.tx, ctx.person.id)
+    on_roll, _ = polls.list_open_for_person(ctx.tx, ctx.person_id.id)
     proposals = [poll for poll in on_roll if ctx.now < poll.closes_at]
     if not proposals:
-        return Reply.of(Text("No proposal is open."))
-    buttons = [voting.poll_button(poll, verbatim(poll.question), "objection raise") for poll in proposals]
+        return Reply.from_text(Text("No proposal is open."))
+    buttons = [
+        voting.poll_button(poll, verbatim_text(poll.question), "objection raise") for poll in proposals
+    ]
     return Reply(
         (Paragraph(Text("What do you object to?")), make_command_menu(Text("Choose a proposal"), buttons))
     )

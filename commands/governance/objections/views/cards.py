@@ -7,18 +7,18 @@ from collections.abc import Mapping, Sequence
 from bot import blocks
 from bot.addresses import MessageRef
 from bot.blocks import Block, Button, ButtonRow, ListItem, Paragraph, Select, make_select
-from bot.framework.buttons import VOTE
+from bot.framework.buttons import VOTE_PATH
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim
+from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
 from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_label
-from commands.governance.objections.commands import ObjectionKind, Resolution
-from commands.polls.api.voting import author, poll_button
+from commands.governance.objections.commands import ObjectionKind, ResponseDisposition
+from commands.polls.api.voting import format_objection_author, poll_button
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
-SHOWN = 3
+MAX_OBJECTIONS_SHOWN = 3
 """Number of objections in a poll's details. A menu leads to the rest."""
-STATES: Mapping[ObjectionStatus, Text] = {
+STATUS_LABELS: Mapping[ObjectionStatus, Text] = {
     ObjectionStatus.OPEN: Text("open", context="objection"),
     ObjectionStatus.ANSWERED: Text("answered"),
     ObjectionStatus.HELD: Text("answered"),
@@ -29,64 +29,68 @@ STATES: Mapping[ObjectionStatus, Text] = {
 }
 
 
-def button(objection: Objection, label: LazyText, path: str) -> Button:
+def make_objection_button(objection: Objection, label: LazyText, path: str) -> Button:
     """Return a button that runs the command `path` on an objection."""
     return blocks.make_button(label, path, objection.group_id, objection=objection.key)
 
 
-def _of_its_poll(objection: Objection, label: LazyText, path: str, **values: str) -> Button:
+def _make_poll_button(objection: Objection, label: LazyText, path: str, **values: str) -> Button:
     return blocks.make_button(label, path, objection.group_id, poll=objection.poll_key, **values)
 
 
-def mediator(objection: Objection) -> Button:
+def make_mediator_button(objection: Objection) -> Button:
     """Return the button that asks for a mediator for an objection."""
-    return button(objection, Text("Ask a mediator"), "action mediate")
+    return make_objection_button(objection, Text("Ask a mediator"), "action mediate")
 
 
-def edit_own(objection: Objection) -> Button:
+def make_edit_objection_button(objection: Objection) -> Button:
     """Return the button with which an author edits their objection or comment."""
-    return _of_its_poll(objection, Text("Edit"), "objection raise", kind=objection.kind)
+    return _make_poll_button(objection, Text("Edit"), "objection raise", kind=objection.kind)
 
 
-def says(objection: Objection) -> tuple[Button, ...]:
+def make_resolution_buttons(objection: Objection) -> tuple[Button, ...]:
     """Return the buttons with which an author resolves or maintains an objection after a response."""
-    resolve_button = button(objection, Text("Yes, resolved"), "objection accept")
-    return resolve_button, button(objection, Text("No, keep it"), "objection keep")
+    resolve_button = make_objection_button(objection, Text("Yes, resolved"), "objection accept")
+    return resolve_button, make_objection_button(objection, Text("No, keep it"), "objection keep")
 
 
 # Details
 
 
-def entry(objection: Objection) -> ListItem:
+def make_objection_list_item(objection: Objection) -> ListItem:
     """Return the entry that heads an objection's own page. Its title names the poll."""
-    poll, question = Code(objection.poll), objection.question
+    poll, question = Code(objection.poll_short_id), objection.question
     title, kind = Text("Objection to {poll}: {question}", poll=poll, question=question), Text("Objection")
     if objection.kind == ObjectionKind.COMMENT:
         title = Text("Comment on {poll}: {question}", poll=poll, question=question)
         kind = Text("Comment")
     return ListItem(
-        objection.short, title, STATES[ObjectionStatus(objection.state)], objection.raised_at, kind=kind
+        objection.short_id,
+        title,
+        STATUS_LABELS[ObjectionStatus(objection.state)],
+        objection.raised_at,
+        type_label=kind,
     )
 
 
-def shown(
-    objection: Objection, supporters: Sequence[str], buttons: Sequence[Button], *, of_whole: bool
+def render_objection(
+    objection: Objection, supporters: Sequence[str], buttons: Sequence[Button], *, show_item_number: bool
 ) -> tuple[Block, ...]:
     """Render an objection with its remedy, supporters, response, status and buttons.
 
     `show_item_number` is for lists that mix objections to different items.
     """
-    texts = [_voiced(objection, objection.poll_part if of_whole else "")]
-    if objection.resolve:
-        texts.append(_cure(text_or_erased(objection.resolve), objection.poll_part))
+    texts = [_format_statement(objection, objection.poll_item_number if show_item_number else "")]
+    if objection.remedy:
+        texts.append(_format_remedy(text_or_erased(objection.remedy), objection.poll_item_number))
     if supporters:
         texts.append(Text("Supported by {names}.", names=join_and(*supporters)))
-    if objection.answer_seq:
-        name, reply = name_or_erased(objection.answerer), text_or_erased(objection.answer)
+    if objection.response_seq:
+        name, reply = name_or_erased(objection.responder_name), text_or_erased(objection.response)
         texts.append(Text("Answer from {name}: {reply}", name=name, reply=reply))
     match ObjectionStatus(objection.state):
         case ObjectionStatus.OVERRULED:
-            name, ruling = name_or_erased(objection.ruler), text_or_erased(objection.ruling)
+            name, ruling = name_or_erased(objection.ruled_by_name), text_or_erased(objection.ruling)
             texts.append(Text("Overruled by {name}: {why}", name=name, why=ruling))
         case ObjectionStatus.RESOLVED:
             texts.append(Text("Resolved."))
@@ -97,209 +101,245 @@ def shown(
     return Paragraph(join_lines(*texts)), *((ButtonRow(tuple(buttons)),) if buttons else ())
 
 
-def _cure(cure: LazyText, part: str) -> LazyText:
-    return Text("It should say: {cure}", cure=cure) if part else Text("Would resolve it: {cure}", cure=cure)
+def _format_remedy(remedy: LazyText, item_number: str) -> LazyText:
+    return (
+        Text("It should say: {cure}", cure=remedy)
+        if item_number
+        else Text("Would resolve it: {cure}", cure=remedy)
+    )
 
 
-def _voiced(objection: Objection, part: str) -> LazyText:
-    name, stakeholder, reason = Bold(author(objection)), objection.stakeholder, text_or_erased(objection.text)
+def _format_statement(objection: Objection, item_number: str) -> LazyText:
+    name, stakeholder, reason = (
+        Bold(format_objection_author(objection)),
+        objection.stakeholder,
+        text_or_erased(objection.text),
+    )
     if objection.kind == ObjectionKind.COMMENT:
         return Text("{who} comments: {reason}", who=name, reason=reason)
-    if part:
-        return Text("{who} on part {part}: {reason}", who=name, part=part, reason=reason)
+    if item_number:
+        return Text("{who} on part {part}: {reason}", who=name, part=item_number, reason=reason)
     if not stakeholder:
         return Text("{who}: {reason}", who=name, reason=reason)
     return Text("{who} ({seat}): {reason}", who=name, seat=StakeholderName(stakeholder), reason=reason)
 
 
-def answer_on_list(objection: Objection) -> tuple[Block, ...]:
+def render_quoted_response(objection: Objection) -> tuple[Block, ...]:
     """Render a comment followed by its response, for a mailing list."""
-    name, reply = name_or_erased(objection.answerer), text_or_erased(objection.answer)
-    wrote = Text("{who} wrote: {reason}", who=author(objection), reason=text_or_erased(objection.text))
+    name, reply = name_or_erased(objection.responder_name), text_or_erased(objection.response)
+    wrote = Text(
+        "{who} wrote: {reason}", who=format_objection_author(objection), reason=text_or_erased(objection.text)
+    )
     return Paragraph(wrote), Paragraph(Text("Answer from {name}: {reply}", name=name, reply=reply))
 
 
-def menu(objections: Sequence[Objection]) -> Select:
+def make_objection_menu(objections: Sequence[Objection]) -> Select:
     """Return a menu that opens any of the given objections, of which there must be at least one."""
-    options = ((label(objection), objection.key) for objection in objections)
+    options = ((format_objection_label(objection), objection.key) for objection in objections)
     return make_select(Text("All objections"), "objection show", objections[0].group_id, "objection", options)
 
 
-def label(objection: Objection) -> LazyText:
+def format_objection_label(objection: Objection) -> LazyText:
     """Format an objection's item number, author and text as a menu label."""
-    if item_number := objection.poll_part:
+    if item_number := objection.poll_item_number:
         return Text(
             "{part}, {who}: {reason}",
             part=item_number,
-            who=author(objection),
+            who=format_objection_author(objection),
             reason=text_or_erased(objection.text),
         )
-    return Text("{who}: {reason}", who=author(objection), reason=text_or_erased(objection.text))
+    return Text(
+        "{who}: {reason}", who=format_objection_author(objection), reason=text_or_erased(objection.text)
+    )
 
 
 # Replies
 
 
-def posted(
-    poll: Poll, kind: ObjectionKind, key: str, reason: str, resolve: str, answerer: str, *, is_no: bool
+def render_posted(
+    poll: Poll, kind: ObjectionKind, key: str, reason: str, remedy: str, responder: str, *, counts_as_no: bool
 ) -> tuple[Block, ...]:
     """Render the confirmation of an objection or comment, with buttons to edit and withdraw it.
 
     `responder` is the name of the person who should respond, or "" for any facilitator. `counts_as_no` adds
     that the objection counts as a vote against the proposal.
     """
-    text = is_posted(reason, answerer, kind)
+    text = format_posted(reason, responder, kind)
     if kind is ObjectionKind.COMMENT:
-        text = text if poll.asks_everybody else join_lines(text, Text("It does not block."))
-    elif is_no:
+        text = text if poll.is_open_call else join_lines(text, Text("It does not block."))
+    elif counts_as_no:
         text = join_lines(text, Text("It counts as no, unless you vote."))
-    if resolve:
-        text = join_lines(text, _cure(verbatim(resolve), poll.part))
+    if remedy:
+        text = join_lines(text, _format_remedy(verbatim_text(remedy), poll.item_number))
     edit = poll_button(poll, Text("Edit"), "objection raise", kind=kind.value)
-    return Paragraph(text), ButtonRow((edit, withdrawal(poll, key)))
+    return Paragraph(text), ButtonRow((edit, make_withdraw_button(poll, key)))
 
 
-def posted_without_name(poll: Poll, key: str, reason: str) -> tuple[Block, ...]:
+def render_posted_anonymously(poll: Poll, key: str, reason: str) -> tuple[Block, ...]:
     """Render the confirmation of an anonymous objection, with the advice to vote as well."""
     saved = Text("Objection posted, without your name: “{reason}”", reason=reason)
     vote = Text("It is no vote. Vote, too: then nobody can guess who it was.")
-    return Paragraph(join_lines(saved, vote)), ButtonRow((withdrawal(poll, key),))
+    return Paragraph(join_lines(saved, vote)), ButtonRow((make_withdraw_button(poll, key),))
 
 
-def withdrawal(poll: Poll, key: str) -> Button:
+def make_withdraw_button(poll: Poll, key: str) -> Button:
     """Return the button that withdraws the objection with the given key."""
     return blocks.make_button(Text("Withdraw"), "objection withdraw", poll.group_id, objection=key)
 
 
-def is_posted(reason: str, answerer: str, kind: ObjectionKind = ObjectionKind.OBJECTION) -> LazyText:
+def format_posted(reason: str, responder: str, kind: ObjectionKind = ObjectionKind.OBJECTION) -> LazyText:
     """Format the confirmation of an objection or comment. An empty `responder` means any facilitator."""
     saved = Text("Objection posted: “{reason}”", reason=reason)
     if kind is ObjectionKind.COMMENT:
         saved = Text("Comment posted: “{reason}”", reason=reason)
-    if not answerer:
+    if not responder:
         return join_lines(saved, Text("A facilitator is asked to answer."))
-    return join_lines(saved, Text("{name} is asked to answer.", name=answerer))
+    return join_lines(saved, Text("{name} is asked to answer.", name=responder))
 
 
-def answered(objection: Objection, resolution: Resolution, reply: str) -> tuple[Block, ...]:
+def render_response_sent(
+    objection: Objection, resolution: ResponseDisposition, reply: str
+) -> tuple[Block, ...]:
     """Render the confirmation of a response, with a button to edit the proposal if it is to change."""
-    next_step = Text("{name} says if this resolves it.", name=author(objection))
+    next_step = Text("{name} says if this resolves it.", name=format_objection_author(objection))
     sent = Paragraph(join_lines(Text("Answer sent: “{reply}”", reply=reply), next_step))
-    if resolution is Resolution.STAYS:
+    if resolution is ResponseDisposition.STAYS:
         return (sent,)
-    return sent, ButtonRow((_edit(objection),))
+    return sent, ButtonRow((_make_edit_poll_button(objection),))
 
 
-def _edit(objection: Objection) -> Button:
-    return _of_its_poll(objection, Text("Edit question"), "poll amend", window="yes")
+def _make_edit_poll_button(objection: Objection) -> Button:
+    return _make_poll_button(objection, Text("Edit question"), "poll amend", window="yes")
 
 
-def resolved(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
+def render_resolved(objection: Objection, buttons: tuple[Button, ...]) -> tuple[Block, ...]:
     """Render the confirmation that an objection is resolved, with any vote and undo buttons."""
-    can_vote = any(offered.path == VOTE for offered in answers)
+    can_vote = any(offered.path == VOTE_PATH for offered in buttons)
     prompt = Text("Resolved. Thank you. Do you agree now?") if can_vote else Text("Resolved. Thank you.")
-    return Paragraph(prompt), Paragraph(text_or_erased(objection.text)), *_vote(answers)
+    return Paragraph(prompt), Paragraph(text_or_erased(objection.text)), *_render_button_row(buttons)
 
 
-def withdrawn(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
+def render_withdrawn(objection: Objection, buttons: tuple[Button, ...]) -> tuple[Block, ...]:
     """Render the confirmation that an objection is withdrawn, with any vote and undo buttons."""
-    return Paragraph(Text("Withdrawn.")), Paragraph(text_or_erased(objection.text)), *_vote(answers)
+    return (
+        Paragraph(Text("Withdrawn.")),
+        Paragraph(text_or_erased(objection.text)),
+        *_render_button_row(buttons),
+    )
 
 
-def _vote(answers: tuple[Button, ...]) -> tuple[Block, ...]:
-    return (ButtonRow(answers),) if answers else ()
+def _render_button_row(buttons: tuple[Button, ...]) -> tuple[Block, ...]:
+    return (ButtonRow(buttons),) if buttons else ()
 
 
 # Inbox items
 
 
-def _need(objection: Objection, text: LazyText, *buttons: Button) -> InboxItem:
-    list_item = ListItem(objection.short, verbatim(objection.question), text, objection.closes_at)
-    return InboxItem(text, buttons, due=objection.closes_at, names=True, key=objection.key, page=list_item)
-
-
-def _details(objection: Objection) -> Button:
-    return _of_its_poll(objection, Text("Details"), "poll show")
-
-
-def several_to_answer(whole: Poll, number: int) -> InboxItem:
-    """Render a single inbox item for several unanswered objections to the items of one poll."""
-    text = Plural("{n} objection waits for an answer:", "{n} objections wait for an answer:", n=number)
-    show = poll_button(whole, Text("Show objections"), "poll show", part="objections")
+def _make_inbox_item(objection: Objection, text: LazyText, *buttons: Button) -> InboxItem:
+    list_item = ListItem(objection.short_id, verbatim_text(objection.question), text, objection.closes_at)
     return InboxItem(
-        with_label(text, whole.question),
-        (show,),
-        due=whole.closes_at,
-        key=f"{whole.key} objections",
-        page=whole.short,
+        text,
+        buttons,
+        due_at=objection.closes_at,
+        mention_if_unreachable=True,
+        key=objection.key,
+        page=list_item,
     )
 
 
-def to_answer(objection: Objection) -> InboxItem:
+def _make_details_button(objection: Objection) -> Button:
+    return _make_poll_button(objection, Text("Details"), "poll show")
+
+
+def render_grouped_response_request(parent: Poll, count: int) -> InboxItem:
+    """Render a single inbox item for several unanswered objections to the items of one poll."""
+    text = Plural("{n} objection waits for an answer:", "{n} objections wait for an answer:", n=count)
+    show = poll_button(parent, Text("Show objections"), "poll show", part="objections")
+    return InboxItem(
+        with_label(text, parent.question),
+        (show,),
+        due_at=parent.closes_at,
+        key=f"{parent.key} objections",
+        page=parent.short_id,
+    )
+
+
+def render_response_request(objection: Objection) -> InboxItem:
     """Render the inbox item that asks for a response to an objection or comment."""
-    name, proposal = Bold(author(objection)), objection.question
+    name, proposal = Bold(format_objection_author(objection)), objection.question
     text = Text("{who} objects to “{proposal}”", who=name, proposal=proposal)
     if objection.kind == ObjectionKind.COMMENT:
         text = Text("{who} comments on “{proposal}”", who=name, proposal=proposal)
-    elif objection.kept:
+    elif objection.is_maintained:
         text = Text("{who} still objects to “{proposal}”", who=name, proposal=proposal)
-    answer = button(objection, Text("Answer"), "objection answer")
-    return _need(objection, join_lines(text, text_or_erased(objection.text)), answer, _details(objection))
+    answer = make_objection_button(objection, Text("Answer"), "objection answer")
+    return _make_inbox_item(
+        objection, join_lines(text, text_or_erased(objection.text)), answer, _make_details_button(objection)
+    )
 
 
-def from_list(comment: Objection, *, treats: bool) -> InboxItem:
+def render_emailed_comment_request(comment: Objection, *, can_escalate: bool) -> InboxItem:
     """Render the inbox item that asks for a response to a comment from a mailing list.
 
     The poll's outcome cannot be determined until the comment has a response.
     """
-    list_name = MessageRef.parse(comment.heard_at).channel.channel.partition("@")[0]
-    label = Text("{who}, on {list}:", who=author(comment), list=list_name)
-    text = join_lines(with_label(label, text_or_erased(comment.text)), verbatim(comment.question))
-    escalate = button(comment, Text("Treat as objection"), "objection treat")
-    answer = button(comment, Text("Answer"), "objection answer")
-    return _need(comment, text, answer, *((escalate,) if treats else ()))
+    list_name = MessageRef.parse(comment.list_post).channel.channel.partition("@")[0]
+    label = Text("{who}, on {list}:", who=format_objection_author(comment), list=list_name)
+    text = join_lines(with_label(label, text_or_erased(comment.text)), verbatim_text(comment.question))
+    escalate = make_objection_button(comment, Text("Treat as objection"), "objection treat")
+    answer = make_objection_button(comment, Text("Answer"), "objection answer")
+    return _make_inbox_item(comment, text, answer, *((escalate,) if can_escalate else ()))
 
 
-def to_resolve(objection: Objection) -> InboxItem:
+def render_resolution_request(objection: Objection) -> InboxItem:
     """Render the inbox item that asks an author whether the response resolves their objection."""
-    label = Text("{name} answered your objection:", name=name_or_erased(objection.answerer))
+    label = Text("{name} answered your objection:", name=name_or_erased(objection.responder_name))
     if objection.kind == ObjectionKind.COMMENT:
-        label = Text("{name} answered your comment:", name=name_or_erased(objection.answerer))
+        label = Text("{name} answered your comment:", name=name_or_erased(objection.responder_name))
     if objection.unconfirmed:
         label = Text(
-            "{name} answered what came by e-mail in your name:", name=name_or_erased(objection.answerer)
+            "{name} answered what came by e-mail in your name:", name=name_or_erased(objection.responder_name)
         )
     prompt = Text("The proposal stays as it is. Does this resolve it?")
-    if objection.resolution == Resolution.CHANGES:
+    if objection.resolution == ResponseDisposition.CHANGES:
         prompt = Text("The proposal changes. Does this resolve it?")
-    return _need(
-        objection, join_lines(with_label(label, text_or_erased(objection.answer)), prompt), *says(objection)
+    return _make_inbox_item(
+        objection,
+        join_lines(with_label(label, text_or_erased(objection.response)), prompt),
+        *make_resolution_buttons(objection),
     )
 
 
-def to_change(objection: Objection) -> InboxItem:
+def render_edit_request(objection: Objection) -> InboxItem:
     """Render the inbox item that reminds a responder to make the change that they promised."""
-    label = Bold(Text("{name} agrees to your change.", name=author(objection)))
+    label = Bold(Text("{name} agrees to your change.", name=format_objection_author(objection)))
     text = Text("{word} Please edit the proposal: “{proposal}”", word=label, proposal=objection.question)
-    return _need(objection, text, _edit(objection), _details(objection))
-
-
-def overruled(objection: Objection) -> InboxItem:
-    """Render the inbox item that tells an author that their objection was overruled, and why."""
-    label = Text("{name} overruled your objection:", name=name_or_erased(objection.ruler))
-    return _need(objection, with_label(label, text_or_erased(objection.ruling)), _details(objection))
-
-
-def without_support(objection: Objection) -> InboxItem:
-    """Render the inbox item that tells a supporter that an objection has ended, so they can raise their own."""
-    label = Bold(Text("{name} no longer objects.", name=author(objection)))
-    text = Text("{word} You supported this: {reason}", word=label, reason=text_or_erased(objection.text))
-    return _need(
-        objection, text, _of_its_poll(objection, Text("Object"), "objection raise"), _details(objection)
+    return _make_inbox_item(
+        objection, text, _make_edit_poll_button(objection), _make_details_button(objection)
     )
 
 
-def unanswered(question: str, names: Sequence[LazyText]) -> LazyText:
+def render_overruled_notice(objection: Objection) -> InboxItem:
+    """Render the inbox item that tells an author that their objection was overruled, and why."""
+    label = Text("{name} overruled your objection:", name=name_or_erased(objection.ruled_by_name))
+    return _make_inbox_item(
+        objection, with_label(label, text_or_erased(objection.ruling)), _make_details_button(objection)
+    )
+
+
+def render_supporter_notice(objection: Objection) -> InboxItem:
+    """Render the inbox item that tells a supporter that an objection has ended, so they can raise their own."""
+    label = Bold(Text("{name} no longer objects.", name=format_objection_author(objection)))
+    text = Text("{word} You supported this: {reason}", word=label, reason=text_or_erased(objection.text))
+    return _make_inbox_item(
+        objection,
+        text,
+        _make_poll_button(objection, Text("Object"), "objection raise"),
+        _make_details_button(objection),
+    )
+
+
+def format_unanswered_authors(question: str, names: Sequence[LazyText]) -> LazyText:
     """Format a line that names the authors of a proposal's unanswered objections."""
     return Plural(
         "{names} waits for an answer to an objection: {question}",
@@ -313,31 +353,35 @@ def unanswered(question: str, names: Sequence[LazyText]) -> LazyText:
 # Agendas and minutes
 
 
-def how_many_wait(number: int) -> LazyText:
+def format_unanswered_count(count: int) -> LazyText:
     """Format the number of objections that are awaiting a response."""
-    return Plural("{n} objection waits for an answer.", "{n} objections wait for an answer.", n=number)
+    return Plural("{n} objection waits for an answer.", "{n} objections wait for an answer.", n=count)
 
 
-def was_raised(objection: Objection) -> LazyText:
+def format_raised_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for a new objection."""
-    return Text("{name} objects: {reason}", name=author(objection), reason=text_or_erased(objection.text))
+    return Text(
+        "{name} objects: {reason}",
+        name=format_objection_author(objection),
+        reason=text_or_erased(objection.text),
+    )
 
 
-def was_answered(objection: Objection) -> LazyText:
+def format_response_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for a response to an objection."""
-    name, reply = name_or_erased(objection.answerer), text_or_erased(objection.answer)
+    name, reply = name_or_erased(objection.responder_name), text_or_erased(objection.response)
     return Text("{name} answered an objection: {reply}", name=name, reply=reply)
 
 
-def was_resolved(objection: Objection) -> LazyText:
+def format_resolved_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for a resolved objection."""
-    return Text("For {name}, that resolves it.", name=author(objection))
+    return Text("For {name}, that resolves it.", name=format_objection_author(objection))
 
 
-def was_overruled(objection: Objection) -> LazyText:
+def format_overruled_line(objection: Objection) -> LazyText:
     """Format the line in the minutes for an overruled objection."""
     return Text(
         "Overruled by {name}: {why}",
-        name=name_or_erased(objection.ruler),
+        name=name_or_erased(objection.ruled_by_name),
         why=text_or_erased(objection.ruling),
     )

@@ -9,38 +9,38 @@ from bot import blocks
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Button, ButtonRow, Divider, Heading, ListItem, PageArea, Paragraph
 from bot.framework.inbox import InboxItem
-from bot.i18n import Bold, LazyText, Link, Plural, Text, verbatim
+from bot.i18n import Bold, LazyText, Link, Plural, Text, verbatim_text
 from bot.models.members import Group
 from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_badge, with_label
-from commands.governance.objections.commands import ObjectionKind, Opinion, Resolution
-from commands.governance.objections.views.cards import says
-from commands.polls.api.voting import ask_members, author, poll_button
-from storage.objections.comments import HiddenComments, WaitingText
+from commands.governance.objections.commands import CommentOpinion, ObjectionKind, ResponseDisposition
+from commands.governance.objections.views.cards import make_resolution_buttons
+from commands.polls.api.voting import format_objection_author, make_ask_members_button, poll_button
+from storage.objections.comments import HiddenComments, UnansweredPoll
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
-OPINIONS = {
-    Opinion.GOOD: Text("Good as it is"),
-    Opinion.CHANGES: Text("Good with changes"),
-    Opinion.NOT_GOOD: Text("Not good"),
+OPINION_LABELS = {
+    CommentOpinion.GOOD: Text("Good as it is"),
+    CommentOpinion.CHANGES: Text("Good with changes"),
+    CommentOpinion.NOT_GOOD: Text("Not good"),
 }
 
 
-def comment_form(poll: Poll) -> tuple[Block, ...]:
+def render_comment_form(poll: Poll) -> tuple[Block, ...]:
     """Render the section of a poll's page in which anyone, even a visitor, can write a comment."""
-    return Heading(Text("Write a comment"), PageArea.FORM), ButtonRow((comment_button(poll),)), Divider()
+    return Heading(Text("Write a comment"), PageArea.FORM), ButtonRow((make_comment_button(poll),)), Divider()
 
 
-def comment_button(poll: Poll) -> Button:
+def make_comment_button(poll: Poll) -> Button:
     """Return the button that opens the comment form for a poll."""
     return poll_button(poll, Text("Comment"), "objection raise", kind=ObjectionKind.COMMENT.value)
 
 
-def shown(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
+def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
     """Render a comment with its buttons and its response, unless the response is being withheld."""
-    texts = [voiced(comment)]
-    if comment.answer_seq and comment.state != ObjectionStatus.HELD:
-        name, reply = name_or_erased(comment.answerer), text_or_erased(comment.answer)
+    texts = [format_comment(comment)]
+    if comment.response_seq and comment.state != ObjectionStatus.HELD:
+        name, reply = name_or_erased(comment.responder_name), text_or_erased(comment.response)
         texts.append(Text("Answer from {name}: {reply}", name=name, reply=reply))
     if comment.state == ObjectionStatus.RESOLVED:
         texts.append(Text("Resolved."))
@@ -48,154 +48,166 @@ def shown(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
     return Paragraph(join_lines(*texts)), *((ButtonRow(row),) if row else ())
 
 
-def voiced(comment: Objection) -> LazyText:
+def format_comment(comment: Objection) -> LazyText:
     """Format a comment with its author, item number, organisation and opinion."""
-    name: LazyText = Text("{name}", name=Bold(author(comment)))
-    if comment.poll_part:
-        name = Text("{name} on part {part}", name=name, part=comment.poll_part)
-    if comment.organisation:
-        organization = with_badge(comment.organisation, Text("not confirmed"))
+    name: LazyText = Text("{name}", name=Bold(format_objection_author(comment)))
+    if comment.poll_item_number:
+        name = Text("{name} on part {part}", name=name, part=comment.poll_item_number)
+    if comment.organization:
+        organization = with_badge(comment.organization, Text("not confirmed"))
         name = Text("{name}, {organisation}", name=name, organisation=organization)
     if comment.opinion:
-        opinion = OPINIONS[Opinion(comment.opinion)]
+        opinion = OPINION_LABELS[CommentOpinion(comment.opinion)]
         return Text(
             "{name} ({opinion}): {reason}", name=name, opinion=opinion, reason=text_or_erased(comment.text)
         )
     return Text("{name}: {reason}", name=name, reason=text_or_erased(comment.text))
 
 
-def in_menu(comment: Objection) -> LazyText:
+def format_comment_label(comment: Objection) -> LazyText:
     """Format a comment's id and text as a menu label."""
-    return Text("{id} {text}", id=comment.short, text=text_or_erased(comment.text))
+    return Text("{id} {text}", id=comment.short_id, text=text_or_erased(comment.text))
 
 
-def is_hidden(comment: Objection) -> Paragraph:
+def render_hidden_comment(comment: Objection) -> Paragraph:
     """Render the placeholder for a hidden comment, which says who hid it and why."""
     return Paragraph(
         Text(
-            "Hidden by {name}: {why}", name=name_or_erased(comment.ruler), why=text_or_erased(comment.ruling)
+            "Hidden by {name}: {why}",
+            name=name_or_erased(comment.ruled_by_name),
+            why=text_or_erased(comment.ruling),
         )
     )
 
 
-def how_many_hidden(hidden: Iterable[HiddenComments]) -> Iterable[Block]:
+def render_hidden_counts(batches: Iterable[HiddenComments]) -> Iterable[Block]:
     """Yield a paragraph for each batch of hidden comments, with its size, moderator and reason."""
-    for batch in hidden:
+    for batch in batches:
         text = Plural(
             "{n} comment is hidden, by {name}: {why}",
             "{n} comments are hidden, by {name}: {why}",
             n=batch.comments,
             name=name_or_erased(batch.name),
-            why=text_or_erased(batch.why),
+            why=text_or_erased(batch.reason),
         )
         yield Paragraph(text)
 
 
-def more(group: Group, poll: Poll, page: int, *, is_page: bool) -> Block:
+def render_more_comments(group: Group, poll: Poll, page: int, *, is_page: bool) -> Block:
     """Render the way to a further page of comments: a link on the web, or a button in a chat."""
     if not is_page:
         return ButtonRow((poll_button(poll, Text("More comments"), "objection list", page=str(page)),))
-    query = urlencode({"poll": poll.short, "page": page})
-    target = MessageRef(ChannelRef.for_page(group.address), f"comments?{query}")
+    query = urlencode({"poll": poll.short_id, "page": page})
+    target = MessageRef(ChannelRef.for_page(group.slug), f"comments?{query}")
     return Paragraph(Text("{link}", link=Link(Text("More comments"), target)))
 
 
-RESPONSES = Text("We asked, you said, we did")
+DISPOSITION_TITLE = Text("We asked, you said, we did")
 
 
-def to_responses(group: Group, poll: Poll, sheet: int = 1, *, is_page: bool) -> Block:
+def render_disposition_link(group: Group, poll: Poll, page: int = 1, *, is_page: bool) -> Block:
     """Render the way to a page of the disposition of comments: a link on the web, or a button in a chat."""
-    label = Text("More comments") if sheet > 1 else RESPONSES
+    label = Text("More comments") if page > 1 else DISPOSITION_TITLE
     if not is_page:
-        return ButtonRow((poll_button(poll, label, "objection table", sheet=str(sheet)),))
-    query = urlencode({"poll": poll.short, **({"sheet": sheet} if sheet > 1 else {})})
+        return ButtonRow((poll_button(poll, label, "objection table", sheet=str(page)),))
+    query = urlencode({"poll": poll.short_id, **({"sheet": page} if page > 1 else {})})
     return Paragraph(
-        Text("{link}", link=Link(label, MessageRef(ChannelRef.for_page(group.address), f"answers?{query}")))
+        Text("{link}", link=Link(label, MessageRef(ChannelRef.for_page(group.slug), f"answers?{query}")))
     )
 
 
-def response(comment: Objection) -> tuple[LazyText, LazyText, LazyText]:
+def make_disposition_row(comment: Objection) -> tuple[LazyText, LazyText, LazyText]:
     """Return a row of the disposition of comments: the question, the comment and the response."""
-    asked = verbatim(comment.question)
-    if comment.poll_part:
-        asked = Text("{number} {title}", number=comment.poll_part, title=comment.question)
+    asked = verbatim_text(comment.question)
+    if comment.poll_item_number:
+        asked = Text("{number} {title}", number=comment.poll_item_number, title=comment.question)
     disposition: LazyText = Text("No answer yet.")
     if comment.state == ObjectionStatus.HELD:
         disposition = Text("The answer is shown when all comments have one.")
-    elif comment.answer_seq:
-        changes = comment.resolution == Resolution.CHANGES
+    elif comment.response_seq:
+        changes = comment.resolution == ResponseDisposition.CHANGES
         disposition = with_label(
-            Text("The text changes.") if changes else Text("The text stays."), text_or_erased(comment.answer)
+            Text("The text changes.") if changes else Text("The text stays."),
+            text_or_erased(comment.response),
         )
-    return asked, voiced(comment), disposition
+    return asked, format_comment(comment), disposition
 
 
 # Inbox items
 
 
-def how_many_wait(number: int) -> LazyText:
+def format_unanswered_count(count: int) -> LazyText:
     """Format the number of comments that are awaiting a response."""
-    return Plural("{n} comment waits for an answer.", "{n} comments wait for an answer.", n=number)
+    return Plural("{n} comment waits for an answer.", "{n} comments wait for an answer.", n=count)
 
 
-def to_answer(text: WaitingText, first: Objection) -> InboxItem:
+def render_response_request(poll: UnansweredPoll, first: Objection) -> InboxItem:
     """Render a single inbox item for all unanswered comments on a poll, offering to respond to `first`."""
-    heading = Plural("{n} comment waits for an answer:", "{n} comments wait for an answer:", n=text.waiting)
-    message = Text("{waits} {question}", waits=Bold(heading), question=text.question)
-    read = blocks.make_button(Text("Read comments"), "objection list", text.group_id, poll=text.poll_key)
+    heading = Plural(
+        "{n} comment waits for an answer:", "{n} comments wait for an answer:", n=poll.unanswered
+    )
+    message = Text("{waits} {question}", waits=Bold(heading), question=poll.question)
+    read = blocks.make_button(Text("Read comments"), "objection list", poll.group_id, poll=poll.poll_key)
     return InboxItem(
         message,
-        (_answer(first, Text("Answer")), read),
-        due=text.closes_at,
-        names=True,
-        key=f"{text.poll_key} comments",
-        page=f"P-{text.number}",
+        (_make_respond_button(first, Text("Answer")), read),
+        due_at=poll.closes_at,
+        mention_if_unreachable=True,
+        key=f"{poll.poll_key} comments",
+        page=f"P-{poll.number}",
     )
 
 
-def _answer(comment: Objection, label: Text) -> Button:
+def _make_respond_button(comment: Objection, label: Text) -> Button:
     return blocks.make_button(label, "objection answer", comment.group_id, objection=comment.key)
 
 
-def to_resolve(comment: Objection) -> InboxItem:
+def render_resolution_request(comment: Objection) -> InboxItem:
     """Render the inbox item that asks a commenter whether the response resolves their comment.
 
     It quotes the comment, which its author may have forgotten. It has no due date, so no reminders are sent.
     """
-    label = Text("{name} answered your comment:", name=name_or_erased(comment.answerer))
+    label = Text("{name} answered your comment:", name=name_or_erased(comment.responder_name))
     prompt = Text("The text stays as it is. Does this resolve it?")
-    if comment.resolution == Resolution.CHANGES:
+    if comment.resolution == ResponseDisposition.CHANGES:
         prompt = Text("The text changes. Does this resolve it?")
     wrote = Text(
         "You wrote on “{question}”: {text}", question=comment.question, text=text_or_erased(comment.text)
     )
-    text = join_lines(with_label(label, text_or_erased(comment.answer)), prompt, wrote)
+    text = join_lines(with_label(label, text_or_erased(comment.response)), prompt, wrote)
     push = Text("Your comment has an answer: {question}", question=comment.question)
     if comment.unconfirmed:
         text = join_lines(Text("This came by e-mail in your name. If it is not yours, withdraw it."), text)
-    list_item = ListItem(comment.short, verbatim(comment.question), text, comment.closes_at)
-    return InboxItem(text, says(comment), names=True, key=comment.key, push=push, page=list_item)
+    list_item = ListItem(comment.short_id, verbatim_text(comment.question), text, comment.closes_at)
+    return InboxItem(
+        text,
+        make_resolution_buttons(comment),
+        mention_if_unreachable=True,
+        key=comment.key,
+        push_text=push,
+        page=list_item,
+    )
 
 
 # Replies
 
 
-def answered(
-    poll: Poll, reply: str, number: int, left: int, following: Objection | None
+def render_response_sent(
+    poll: Poll, reply: str, count: int, remaining: int, next_comment: Objection | None
 ) -> tuple[Block, ...]:
     """Render the confirmation of a response to `count` comments, and offer the next unanswered one."""
     texts: list[LazyText] = [Text("Answer sent: “{reply}”", reply=reply)]
-    if number > 1:
-        texts.append(Text("{n} comments have this answer.", n=number))
-    if following is not None:
-        return Paragraph(join_lines(*texts, how_many_wait(left))), ButtonRow(
-            (_answer(following, Text("Answer next")),)
+    if count > 1:
+        texts.append(Text("{n} comments have this answer.", n=count))
+    if next_comment is not None:
+        return Paragraph(join_lines(*texts, format_unanswered_count(remaining))), ButtonRow(
+            (_make_respond_button(next_comment, Text("Answer next")),)
         )
     texts.append(Text("All comments have an answer."))
-    buttons = (ask_members(poll),) if poll.state == "closed" else ()
+    buttons = (make_ask_members_button(poll),) if poll.state == "closed" else ()
     return Paragraph(join_lines(*texts)), *((ButtonRow(buttons),) if buttons else ())
 
 
-def hidden(number: int, why: str) -> LazyText:
+def format_comments_hidden(count: int, reason: str) -> LazyText:
     """Format the confirmation that comments were hidden, with the reason."""
-    return Plural("{n} comment is hidden: “{why}”", "{n} comments are hidden: “{why}”", n=number, why=why)
+    return Plural("{n} comment is hidden: “{why}”", "{n} comments are hidden: “{why}”", n=count, why=reason)

@@ -14,7 +14,7 @@ from typing import Final
 from bot.framework import hooks
 from bot.framework.registry import Registry
 from bot.framework.summaries import (
-    ALWAYS,
+    BEGINNING_OF_TIME,
     PrivilegedAct,
     StakeholderShare,
     SummaryContext,
@@ -25,111 +25,124 @@ from bot.i18n import LazyText
 from bot.models.members import Group
 from commands.governance.reports import views
 from commands.governance.reports.rules import ReportingPeriod
-from commands.governance.reports.views import Heard, Turnout
+from commands.governance.reports.views import ConsultationSummary, StakeholderTurnout
 from commands.polls.api import results
 from storage import audit, reports
-from storage.action_items import ActionItemEvent, ActionView, as_it_was
+from storage.action_items import ActionItemEvent, ActionItemView, get_past_state
 from storage.members import memberships
 from storage.objections import comments
 from storage.polls import closed
 from storage.session import UnitOfWork
 
-Context = SummaryContext[UnitOfWork]
-TERMS_AHEAD: Final = timedelta(days=93)
+ReportContext = SummaryContext[UnitOfWork]
+TERM_END_HORIZON: Final = timedelta(days=93)
 """A report mentions the terms of office that end within a quarter after its period."""
 
 
-def context_of(
+def make_report_context(
     registry: Registry[UnitOfWork],
     tx: UnitOfWork,
     group: Group,
     period: ReportingPeriod,
-    at: datetime,
+    now: datetime,
     *,
     is_outside: bool,
-    begins: datetime = ALWAYS,
-) -> Context:
+    visible_from: datetime = BEGINNING_OF_TIME,
+) -> ReportContext:
     """Return the summary context for a reporting period, cut off at `now` if it has not ended.
 
     `is_outside` restricts it to what non-members may see. Anything that began before `visible_from` is left out.
     """
     since, until = (
-        bound - datetime.resolution for bound in (period.begins(group.zone), period.ends(group.zone))
+        bound - datetime.resolution
+        for bound in (period.get_start(group.timezone), period.get_end(group.timezone))
     )
     return SummaryContext(
         registry=registry,
         tx=tx,
-        now=at,
+        now=now,
         group=group,
         since=since,
-        until=min(until, at),
-        coordinates=False,
-        is_outside=is_outside,
-        begins=begins,
+        until=min(until, now),
+        is_coordinator=False,
+        is_outsider=is_outside,
+        visible_since=visible_from,
     )
 
 
-def _span(context: Context) -> tuple[UnitOfWork, int, datetime, datetime, datetime]:
-    return context.tx, context.group.id, context.since, context.until, context.begins
+def _get_query_args(context: ReportContext) -> tuple[UnitOfWork, int, datetime, datetime, datetime]:
+    return context.tx, context.group.id, context.since, context.until, context.visible_since
 
 
-def items(context: Context, section: SummarySection) -> list[SummaryItem]:
+def list_section_items(context: ReportContext, section: SummarySection) -> list[SummaryItem]:
     """List the summary items that all features contribute to a section, in feature order."""
     return context.registry.list_summary_items(section, context)
 
 
-def summary(context: Context) -> list[LazyText]:
+def list_summary_lines(context: ReportContext) -> list[LazyText]:
     """List a report's key figures, one line per subject. They name no person and no poll question."""
     numbers = (
-        views.voted(_turnout(context)),
-        views.objections(reports.objections(*_span(context))),
-        views.comments(consultations(context)),
-        views.meetings(reports.meetings(*_span(context))),
-        views.members(reports.members(context.tx, context.group.id, context.until), _next_terms(context)),
-        views.powers([*_powers(context)]),
+        views.format_turnout(_compute_turnout(context)),
+        views.format_objection_counts(reports.list_raised_objections(*_get_query_args(context))),
+        views.format_consultation_totals(list_consultations(context)),
+        views.format_meeting_count(reports.count_meetings(*_get_query_args(context))),
+        views.format_member_count(
+            reports.count_members_at(context.tx, context.group.id, context.until),
+            _list_next_term_ends(context),
+        ),
+        views.format_privileged_acts([*_format_act_counts(context)]),
     )
-    return [*(item.text for item in items(context, SummarySection.SUMMARY)), *filter(None, numbers)]
+    return [
+        *(item.text for item in list_section_items(context, SummarySection.REPORT_FIGURES)),
+        *filter(None, numbers),
+    ]
 
 
-def _next_terms(context: Context) -> list[datetime]:
+def _list_next_term_ends(context: ReportContext) -> list[datetime]:
     """List the end time of each term of office that ends next, if that is within the horizon.
 
     A report on an old period therefore says nothing about current terms.
     """
-    ends = (membership.term_until for membership in memberships.with_term(context.tx, context.group.id))
-    soon = [end for end in ends if end is not None and context.now < end <= context.until + TERMS_AHEAD]
+    ends = (
+        membership.term_ends_at for membership in memberships.list_with_term(context.tx, context.group.id)
+    )
+    soon = [end for end in ends if end is not None and context.now < end <= context.until + TERM_END_HORIZON]
     return [end for end in soon if end == soon[0]]
 
 
-def _turnout(context: Context) -> list[Turnout]:
+def _compute_turnout(context: ReportContext) -> list[StakeholderTurnout]:
     """Return the turnout by stakeholder group in the polls that closed in the period.
 
     For outsiders, small groups are merged, because their figures would reveal how often one person voted.
     """
     voted, eligible, min_size = Counter[str](), Counter[str](), Counter[str]()
-    for row in closed.closed_between(*_span(context)):
-        result = results.get_outcome(context.tx, row, public=context.is_outside).result
+    for row in closed.list_closed_between(*_get_query_args(context)):
+        result = results.get_outcome(context.tx, row, public=context.is_outsider).result
         for line in (result.lines or (result.overall,)) if result else ():
             name = line.stakeholder or ""
             voted[name] += line.voted
-            eligible[name] += line.seats
-            min_size[name] = min(min_size[name] or line.seats, line.seats or min_size[name])
+            eligible[name] += line.voters
+            min_size[name] = min(min_size[name] or line.voters, line.voters or min_size[name])
     names = [name for name in eligible if eligible[name]]
     merged: list[str] = [name for name in names if not name]
-    if context.is_outside:
+    if context.is_outsider:
         by_size = sorted(names, key=min_size.__getitem__)
-        merged += by_size[: results.how_many_joined([min_size[name] for name in by_size])]
-    separate = [Turnout(name, voted[name], eligible[name]) for name in names if name not in merged]
-    others = Turnout("", sum(voted[name] for name in {*merged}), sum(eligible[name] for name in {*merged}))
+        merged += by_size[: results.count_groups_to_merge([min_size[name] for name in by_size])]
+    separate = [StakeholderTurnout(name, voted[name], eligible[name]) for name in names if name not in merged]
+    others = StakeholderTurnout(
+        "", sum(voted[name] for name in {*merged}), sum(eligible[name] for name in {*merged})
+    )
     return [*separate, others] if merged else separate
 
 
-def list_power_uses(context: Context) -> list[reports.Deed]:
+def list_privileged_acts(context: ReportContext) -> list[reports.MemberActivity]:
     """List the period's privileged acts, oldest first, except those undone within the period."""
-    definitions = _get_powers(context)
-    hidden = audit.hidden(context.tx, context.group.id, context.begins)
-    acts: list[reports.Deed] = []
-    for act in reports.deeds(context.tx, context.group.id, max(context.since, context.begins), context.until):
+    definitions = _get_act_definitions(context)
+    hidden = audit.get_private_short_ids(context.tx, context.group.id, context.visible_since)
+    acts: list[reports.MemberActivity] = []
+    for act in reports.list_member_activity(
+        context.tx, context.group.id, max(context.since, context.visible_since), context.until
+    ):
         if act.kind in definitions and (act.subject not in hidden or act.subject.startswith("#")):
             acts.append(act)
         elif undone := [
@@ -141,55 +154,62 @@ def list_power_uses(context: Context) -> list[reports.Deed]:
     return acts
 
 
-def _get_powers(context: Context) -> dict[str, PrivilegedAct]:
+def _get_act_definitions(context: ReportContext) -> dict[str, PrivilegedAct]:
     return {
         kind: definition
         for feature in context.registry.features
-        for kind, definition in feature.powers.items()
+        for kind, definition in feature.privileged_acts.items()
     }
 
 
-def _powers(context: Context) -> Iterable[LazyText]:
-    counts = Counter(act.kind for act in list_power_uses(context))
+def _format_act_counts(context: ReportContext) -> Iterable[LazyText]:
+    counts = Counter(act.kind for act in list_privileged_acts(context))
     return (
-        definition.words(counts[kind]) for kind, definition in _get_powers(context).items() if counts[kind]
+        definition.format_count(counts[kind])
+        for kind, definition in _get_act_definitions(context).items()
+        if counts[kind]
     )
 
 
-def consultations(context: Context) -> list[Heard]:
+def list_consultations(context: ReportContext) -> list[ConsultationSummary]:
     """List the period's public comment polls with their current counts.
 
     The counts are not cut off at the end of the period, because responses often come later.
     """
     tx = context.tx
     return [
-        Heard(f"P-{poll.number}", poll.question, comments.heard(tx, poll.id), comments.changing(tx, poll.id))
-        for poll in reports.consultations(*_span(context))
+        ConsultationSummary(
+            f"P-{poll.number}",
+            poll.question,
+            comments.count_comments(tx, poll.id),
+            comments.count_accepted(tx, poll.id),
+        )
+        for poll in reports.list_public_comment_polls(*_get_query_args(context))
     ]
 
 
-def by_label(context: Context) -> list[list[ActionView]]:
+def group_action_items_by_label(context: ReportContext) -> list[list[ActionItemView]]:
     """Return labelled action items as they were at the end of the period, grouped by label.
 
     Cancelled items and those completed before the period are left out. Labels ignore case and accents.
     """
     events: dict[int, list[ActionItemEvent]] = {}
-    for event in reports.labelled_steps(*_span(context)):
+    for event in reports.list_labeled_events(*_get_query_args(context)):
         events.setdefault(event.number, []).append(event)
-    by_label: dict[str, list[ActionView]] = {}
-    for current in reports.labelled_actions(*_span(context)):
-        action_item = as_it_was(current, events.get(current.number, ()), context.until)
+    by_label: dict[str, list[ActionItemView]] = {}
+    for current in reports.list_labeled_action_items(*_get_query_args(context)):
+        action_item = get_past_state(current, events.get(current.number, ()), context.until)
         if action_item.ended_at is None or (
             action_item.state == "done" and action_item.ended_at > context.since
         ):
-            by_label.setdefault(action_item.line_folded, []).append(action_item)
+            by_label.setdefault(action_item.normalized_label, []).append(action_item)
     in_order = sorted(
         by_label, key=lambda label: re.sub("[0-9]+", lambda number: number[0].zfill(9), label)
     )  # Padding the numbers sorts C2 before C10.
     return [by_label[label] for label in in_order]
 
 
-def shares(context: Context) -> list[StakeholderShare]:
+def list_stakeholder_shares(context: ReportContext) -> list[StakeholderShare]:
     """List how each activity was divided among the stakeholder groups. This is for members only."""
     providers = context.registry.get_hooks(hooks.stakeholder_shares)
     return [share for provider in providers for share in provider(context) if any(share.counts.values())]

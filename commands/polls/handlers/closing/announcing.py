@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.framework.context import CommandContext
-from commands.polls.models import CARD, RESULT
+from commands.polls.models import CARD_MESSAGE, RESULT_MESSAGE
 from storage.account import delivery_log
 from storage.engine import outbox
 from storage.groups import groups
@@ -13,40 +13,45 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-SHARED = timedelta(minutes=5)
+RESULT_BATCH_PERIOD = timedelta(minutes=5)
 """Results within this period share one message."""
-MOST_SHARED = 30
+MAX_RESULTS_PER_MESSAGE = 30
 """More results could make a message too long."""
 
 
-def announce_result(tx: UnitOfWork, poll: Poll, at: datetime) -> None:
+def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
     """Queue the result of a closing poll for every channel of its group.
 
     The message is delayed if other polls close soon. They share it if their cards are in the same thread.
     """
     channels = list(groups.list_channel_addresses(tx, poll.group_id))
-    last_deadline = polls.last_close(tx, poll.group_id, at + SHARED)
-    delivery_log.wake_email_members(tx, poll.group_id, max(at, last_deadline or at))
-    for key in polls.closed_since(tx, poll.group_id, at - SHARED):
+    last_deadline = polls.find_latest_deadline(tx, poll.group_id, now + RESULT_BATCH_PERIOD)
+    delivery_log.wake_email_members(tx, poll.group_id, max(now, last_deadline or now))
+    for key in polls.list_result_keys_since(tx, poll.group_id, now - RESULT_BATCH_PERIOD):
         if any(
-            thread_of_card(tx, key, channel) != thread_of_card(tx, poll.key, channel) for channel in channels
+            get_card_thread(tx, key, channel) != get_card_thread(tx, poll.key, channel)
+            for channel in channels
         ):
             continue
-        if len(polls.told_in(tx, key)) < MOST_SHARED and outbox.hold_back(tx, RESULT, key) == len(channels):
-            polls.get_row(tx, poll.id).told_in = key
+        if len(
+            polls.list_by_result_subject(tx, key)
+        ) < MAX_RESULTS_PER_MESSAGE and outbox.lock_untried_messages(tx, RESULT_MESSAGE, key) == len(
+            channels
+        ):
+            polls.get_poll_row(tx, poll.id).result_subject = key
             return
-    polls.get_row(tx, poll.id).told_in = poll.key
+    polls.get_poll_row(tx, poll.id).result_subject = poll.key
     for channel in channels:
-        outbox.enqueue_message(tx, RESULT, poll.key, channel, max(at, last_deadline or at))
+        outbox.enqueue_message(tx, RESULT_MESSAGE, poll.key, channel, max(now, last_deadline or now))
 
 
-def thread_of_card(tx: UnitOfWork, key: str, channel: str) -> str:
+def get_card_thread(tx: UnitOfWork, key: str, channel: str) -> str:
     """Return the thread or forum post that holds a poll's card, or "" if there is none."""
-    card = outbox.find_posted_card(tx, CARD, key, channel)
+    card = outbox.find_posted_card(tx, CARD_MESSAGE, key, channel)
     return card.channel.thread if card else ""
 
 
-def announce_again(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def announce_changed_outcome(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Queue a separate result message for an outcome that was determined, changed, set aside or superseded.
 
     An earlier message that is still pending leaves the poll out, so nothing is announced twice.
@@ -56,7 +61,7 @@ def announce_again(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         poll: The poll whose outcome changed.
     """
     subject = ctx.generate_key()
-    polls.get_row(ctx.tx, poll.id).told_in = subject
+    polls.get_poll_row(ctx.tx, poll.id).result_subject = subject
     delivery_log.wake_email_members(ctx.tx, poll.group_id, ctx.now)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_message(ctx.tx, RESULT, subject, channel, ctx.now)
+        outbox.enqueue_message(ctx.tx, RESULT_MESSAGE, subject, channel, ctx.now)

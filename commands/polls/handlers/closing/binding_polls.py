@@ -13,20 +13,20 @@ from bot.models.interactions import Reply
 from bot.rendering.reply_json import serialize_reply
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import result_json
-from commands.polls.models import ConsequenceDue
+from commands.polls.models import BindingPollEnded
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.options import get_option_number
 from commands.polls.rules.poll_rules import load_rules
 from storage import elections
 from storage.account import delivery_log, notifications
 from storage.members import memberships, people
-from storage.polls import consequences, polls
+from storage.polls import binding_polls, polls
 from storage.polls.polls import Poll, PollBase
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 
-def without_withdrawn(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
+def exclude_withdrawn_candidates(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
     """Exclude candidates who withdrew or left from an election's count, and return the updated poll.
 
     If all of them did, nothing is changed, because the count then elects nobody anyway.
@@ -34,28 +34,28 @@ def without_withdrawn(ctx: CommandContext[UnitOfWork], poll: Poll) -> Poll:
     withdrawn = [
         candidate.option
         for candidate in elections.list_candidates_for_poll(ctx.tx, poll)
-        if candidate.option and not candidate.stands
+        if candidate.option and not candidate.is_standing
     ]
     if not 0 < len(withdrawn) < len(poll.options):
         return poll
     rules = replace(load_rules(poll.rules), withdrawn=" ".join(map(str, sorted(withdrawn)))).to_json()
-    polls.get_row(ctx.tx, poll.id).rules = json.dumps(rules)
+    polls.get_poll_row(ctx.tx, poll.id).rules = json.dumps(rules)
     log_poll_event(ctx, poll, "poll.narrowed", None, {"rules": rules})
     return poll.model_copy(update={"rules": json.dumps(rules)})
 
 
-def carry_out(ctx: CommandContext[UnitOfWork], poll_key: str, ending: PollEnding) -> None:
+def carry_out_result(ctx: CommandContext[UnitOfWork], poll_key: str, ending: PollEnding) -> None:
     """Emit `BindingPollEnded` for a poll that has just ended, and record and report any failure.
 
     If a tie must be broken first, only the facilitators are notified.
     """
     tx, poll = ctx.tx, polls.find_in_any_group(ctx.tx, poll_key)
     assert poll is not None, "a poll is never deleted"
-    if consequences.waits_for_draw(tx, poll):
+    if binding_polls.has_unbroken_tie(tx, poll):
         for membership in memberships.list_facilitators(tx, poll.group_id):
-            delivery_log.wake(tx, membership.person_id, ctx.now)
+            delivery_log.wake_planner(tx, membership.person_id, ctx.now)
         return
-    proposer = memberships.find_latest_by_number(tx, poll.group_id, poll.opener)
+    proposer = memberships.find_latest_by_number(tx, poll.group_id, poll.proposer)
     proposer_ctx = replace(
         ctx, group_or_none=people.get_group(tx, poll.group_id), membership_or_none=proposer
     )
@@ -63,19 +63,21 @@ def carry_out(ctx: CommandContext[UnitOfWork], poll_key: str, ending: PollEnding
         proposer_ctx.emit(_make_event(poll, ending))
     except CommandError as error:
         failure = serialize_reply(Reply((Paragraph(error.text), ButtonRow(error.buttons))))
-        row = polls.get_row(tx, poll.id)
+        row = polls.get_poll_row(tx, poll.id)
         row.failure, row.failed_at = failure, ctx.now
         log_poll_event(proposer_ctx, poll, "poll.not-done", None)
         for person_id in list_failure_recipients(tx, poll):
-            delivery_log.wake(tx, person_id, ctx.now, urgent=True)
+            delivery_log.wake_planner(tx, person_id, ctx.now, urgent=True)
 
 
-def _make_event(poll: Poll, ending: PollEnding) -> ConsequenceDue:
+def _make_event(poll: Poll, ending: PollEnding) -> BindingPollEnded:
     if poll.state != PollStatus.CLOSED or not poll.result:
-        return ConsequenceDue(poll, ending)
+        return BindingPollEnded(poll, ending)
     result = result_json.load_result(poll.result)
     verdict = result.verdict
-    event = ConsequenceDue(poll, ending, is_quorate=not (verdict.no_result or result.too_few_decide))
+    event = BindingPollEnded(
+        poll, ending, is_quorate=not (verdict.has_no_result or result.is_below_decision_quorum)
+    )
     if ending is not PollEnding.PASSED or not poll.options:
         return event
     runners_up: list[tuple[int, ...]] = []
@@ -85,15 +87,15 @@ def _make_event(poll: Poll, ending: PollEnding) -> ConsequenceDue:
         event,
         winners=tuple(get_option_number(pick) - 1 for pick, _ in verdict.answers[: verdict.winners]),
         passed_over=tuple(get_option_number(pick) - 1 for pick in verdict.passed_over),
-        behind=tuple(runners_up),
+        runners_up=tuple(runners_up),
     )
 
 
 def list_failure_recipients(tx: UnitOfWork, poll: PollBase) -> list[int]:
     """List the ids of the people to tell about a failure: the proposer or, if they left, the coordinators."""
-    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
+    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.proposer])
     return proposer_ids or [
         membership.person_id
         for membership in memberships.list_facilitators(tx, poll.group_id)
-        if membership.coordinates
+        if membership.is_coordinator
     ]

@@ -11,56 +11,56 @@ from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
 from bot.models.members import GroupStatus
-from commands.polls.commands import Close
+from commands.polls.commands import ClosePoll
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import binding_polls, result_json
 from commands.polls.handlers.closing.announcing import announce_result
-from commands.polls.handlers.closing.ties import keep_tie
-from commands.polls.handlers.details import build_details, count
+from commands.polls.handlers.closing.ties import store_tie
+from commands.polls.handlers.details import build_details, compute_result
 from commands.polls.handlers.opening import multipart
-from commands.polls.handlers.opening.create import cancel_closing_timers
-from commands.polls.handlers.opening.scheduled import round_closed
+from commands.polls.handlers.opening.create import cancel_closing_jobs
+from commands.polls.handlers.opening.scheduled import finish_check_in_round
 from commands.polls.models import CLOSE_JOB
-from commands.polls.permissions import may_close
+from commands.polls.permissions import require_can_close
 from commands.polls.views import confirmations
 from storage.engine import outbox
 from storage.groups import groups
 from storage.members import people
 from storage.objections import objections
 from storage.objections.objections import PollObjections
-from storage.polls import parts, polls, secret_ballots
+from storage.polls import poll_items, polls, secret_ballots
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, PollStatus, Visibility
+from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
 from storage.session import UnitOfWork
 
 
-def close(ctx: CommandContext[UnitOfWork], command: Close) -> Reply:
+def close_poll_now(ctx: CommandContext[UnitOfWork], command: ClosePoll) -> Reply:
     """Close a poll at a manager's request, if it is allowed to close."""
     poll, tx = command.poll, ctx.tx
-    may_close(ctx, poll)
+    require_can_close(ctx, poll)
     if multipart.is_large(poll):
-        return _stop(ctx, poll)
+        return _stop_voting(ctx, poll)
     close_poll(ctx, poll, ctx.membership.number)
     closed_poll = polls.find_by_key(tx, poll.group_id, poll.key)
     assert closed_poll is not None, "a poll is never deleted"
-    return Reply(confirmations.ended(build_details(tx, closed_poll, ctx.group)))
+    return Reply(confirmations.render_poll_ended(build_details(tx, closed_poll, ctx.group)))
 
 
-def _stop(ctx: CommandContext[UnitOfWork], whole: Poll) -> Reply:
+def _stop_voting(ctx: CommandContext[UnitOfWork], parent: Poll) -> Reply:
     """End voting in a large multipart poll now, and leave the count to the closing job."""
-    if ctx.now < whole.closes_at:
-        polls.get_row(ctx.tx, whole.id).closes_at = ctx.now
-        multipart.follow(ctx.tx, whole.id)
+    if ctx.now < parent.closes_at:
+        polls.get_poll_row(ctx.tx, parent.id).closes_at = ctx.now
+        multipart.sync_items(ctx.tx, parent.id)
         facts = {
-            "from": audit_chain.format_timestamp(whole.closes_at),
+            "from": audit_chain.format_timestamp(parent.closes_at),
             "closes": audit_chain.format_timestamp(ctx.now),
         }
-        log_poll_event(ctx, whole, "poll.stopped", ctx.membership.number, facts)
-        outbox.schedule_job(ctx.tx, CLOSE_JOB, whole.key, ctx.now)
-    return Reply.of(Text("Voting has ended. The result comes in a moment."))
+        log_poll_event(ctx, parent, "poll.stopped", ctx.membership.number, facts)
+        outbox.schedule_job(ctx.tx, CLOSE_JOB, parent.key, ctx.now)
+    return Reply.from_text(Text("Voting has ended. The result comes in a moment."))
 
 
-def why_not_now(ctx: CommandContext[UnitOfWork]) -> None:
+def explain_close_refusal(ctx: CommandContext[UnitOfWork]) -> None:
     """Explain, for `/poll close` without arguments, why the only open poll cannot be closed.
 
     Raises:
@@ -68,12 +68,12 @@ def why_not_now(ctx: CommandContext[UnitOfWork]) -> None:
     """
     if ctx.group_or_none is None or ctx.membership_or_none is None:
         return
-    open_polls = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person.id, 2)
+    open_polls = polls.list_polls(ctx.tx, ctx.group.id, PollStatus.OPEN, ctx.person_id.id, 2)
     if len(open_polls) == 1:
-        may_close(ctx, open_polls[0])
+        require_can_close(ctx, open_polls[0])
 
 
-def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, by: int | None) -> None:
+def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, actor: int | None) -> None:
     """Count a poll, record and announce its result, and end it.
 
     Args:
@@ -81,71 +81,75 @@ def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, by: int | None) -> N
         poll: An open poll.
         actor: The participant who closes it, or None at its deadline.
     """
-    if poll.asks_everybody:
-        log_poll_event(ctx, poll, "poll.closed", by)
+    if poll.is_open_call:
+        log_poll_event(ctx, poll, "poll.closed", actor)
         if poll.purpose:  # An election follows, in which later members must not vote as founders.
             _end_forming(ctx.tx, poll)
-        end(ctx, poll, PollStatus.CLOSED, "", PollEnding.HEARD)
+        end_poll(ctx, poll, PollStatus.CLOSED, "", PollEnding.COMMENTS_CLOSED)
         return
     tx, objection_summary = ctx.tx, objections.summarize_objections(ctx.tx, poll.id)
-    if poll.parts and not multipart.is_large(poll):
+    if poll.item_count and not multipart.is_large(poll):
         count_next_items(tx, poll)
-    poll = binding_polls.without_withdrawn(ctx, poll)
-    result = result_json.load_result(poll.result) if poll.result else count(tx, poll, objection_summary)
-    if any(change.kind == ChangeKind.RENEWED for change in polls.list_changes(tx, poll.id)):
+    poll = binding_polls.exclude_withdrawn_candidates(ctx, poll)
+    result = (
+        result_json.load_result(poll.result) if poll.result else compute_result(tx, poll, objection_summary)
+    )
+    if any(change.kind == PollChangeKind.RENEWED for change in polls.list_changes(tx, poll.id)):
         result = replace(result, renewed=True)
-    facts: dict[str, AuditValue] = {"outcome": result_json.outcome(result)}
-    if objection_summary.standing or objection_summary.settled:
+    facts: dict[str, AuditValue] = {"outcome": result_json.to_public_facts(result)}
+    if objection_summary.open_ids or objection_summary.settled_ids:
         facts["objections"] = {
-            "standing": list(objection_summary.standing),
-            "settled": list(objection_summary.settled),
+            "standing": list(objection_summary.open_ids),
+            "settled": list(objection_summary.settled_ids),
         }
     member_facts: dict[str, AuditValue] = {"result": result_json.to_audit_facts(result)}
-    if poll.parts:
+    if poll.item_count:
         member_facts["parts"] = [
             {"part": item, **result_json.to_audit_facts(result_json.load_result(stored))}
-            for item, stored in parts.results(tx, poll.id)
+            for item, stored in poll_items.list_item_results(tx, poll.id)
         ]
-    log_poll_event(ctx, poll, "poll.closed", by, facts, members=member_facts)
+    log_poll_event(ctx, poll, "poll.closed", actor, facts, member_facts=member_facts)
     _end_forming(tx, poll)
     if poll.is_check_in:
-        round_closed(ctx, poll, result)
+        finish_check_in_round(ctx, poll, result)
     else:
-        keep_tie(tx, poll, result)
+        store_tie(tx, poll, result)
         announce_result(tx, poll, ctx.now)
     ending = PollEnding.PASSED if result.passed else PollEnding.FAILED
-    end(ctx, poll, PollStatus.CLOSED, result_json.dump_result(result), ending)
+    end_poll(ctx, poll, PollStatus.CLOSED, result_json.dump_result(result), ending)
 
 
 def _end_forming(tx: UnitOfWork, poll: Poll) -> None:
-    if people.get_group(tx, poll.group_id).stage is GroupStatus.FORMING:
-        groups.get_row(tx, poll.group_id).stage = GroupStatus.ACTIVE
+    if people.get_group(tx, poll.group_id).status is GroupStatus.FORMING:
+        groups.get_group_row(tx, poll.group_id).status = GroupStatus.ACTIVE
 
 
-def count_next_items(tx: UnitOfWork, whole: Poll) -> bool:
+def count_next_items(tx: UnitOfWork, parent: Poll) -> bool:
     """Count and store the next batch of items, and return whether there were any.
 
     The items stay open until their parent closes.
     """
     # Items are synchronised at the end of a transaction, which may have changed their parent.
     tx.write_deferred()
-    uncounted = parts.uncounted(tx, whole.id, multipart.parts_at_once(whole))
-    objection_summary = objections.summarize_objections(tx, whole.id) if uncounted else PollObjections()
+    uncounted = poll_items.list_uncounted_items(tx, parent.id, multipart.get_item_batch_size(parent))
+    objection_summary = objections.summarize_objections(tx, parent.id) if uncounted else PollObjections()
     for item in uncounted:
-        item.result = result_json.dump_result(count(tx, item, objection_summary.of(item.id)))
+        item.result = result_json.dump_result(
+            compute_result(tx, item, objection_summary.filter_by_item(item.id))
+        )
     return bool(uncounted)
 
 
-def count_whole_poll(tx: UnitOfWork, whole: Poll) -> bool:
+def count_parent_poll(tx: UnitOfWork, parent: Poll) -> bool:
     """Store the overall result of a large multipart poll. Return False if it already had one."""
-    if not whole.result:
-        polls.get_row(tx, whole.id).result = result_json.dump_result(
-            count(tx, whole, objections.summarize_objections(tx, whole.id))
+    if not parent.result:
+        polls.get_poll_row(tx, parent.id).result = result_json.dump_result(
+            compute_result(tx, parent, objections.summarize_objections(tx, parent.id))
         )
-    return not whole.result
+    return not parent.result
 
 
-def end(
+def end_poll(
     ctx: CommandContext[UnitOfWork], poll: Poll, state: PollStatus, result: str, ending: PollEnding
 ) -> None:
     """Mark a poll as closed or cancelled, cancel its jobs, and tell other features.
@@ -154,13 +158,13 @@ def end(
     `jobs.finalize_cancellation`).
     """
     tx = ctx.tx
-    row = polls.get_row(tx, poll.id)
+    row = polls.get_poll_row(tx, poll.id)
     row.state, row.ended_at, row.result = state, ctx.now, result
-    if poll.parts:
-        parts.end(tx, poll.id, state, ctx.now)
-    if poll.visibility == Visibility.SECRET and state is not PollStatus.WITHDRAWN:
-        secret_ballots.destroy(tx, poll.id)
-    cancel_closing_timers(tx, poll)
-    ctx.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
+    if poll.item_count:
+        poll_items.end_items(tx, poll.id, state, ctx.now)
+    if poll.visibility == VoteVisibility.SECRET and state is not PollStatus.WITHDRAWN:
+        secret_ballots.destroy_secret(tx, poll.id)
+    cancel_closing_jobs(tx, poll)
+    ctx.emit(PollEnded(key=poll.key, short_id=poll.short_id, group_id=poll.group_id, ending=ending))
     if poll.purpose:
-        binding_polls.carry_out(ctx, poll.key, ending)
+        binding_polls.carry_out_result(ctx, poll.key, ending)

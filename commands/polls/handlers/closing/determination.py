@@ -6,11 +6,11 @@ from bot.frozen import frozen
 from bot.i18n import LazyText, Text
 from bot.models.members import Membership, Role
 from commands.polls.handlers.closing import result_json
-from commands.polls.handlers.opening.charter_limits import terms_of
-from commands.polls.rules.consensus_levels import meaning
-from commands.polls.rules.draws import to_declare
+from commands.polls.handlers.opening.charter_limits import get_poll_policy
+from commands.polls.rules.consensus_levels import is_adopting_designation
+from commands.polls.rules.draws import needs_determination
 from commands.polls.rules.methods import OBJECT, VotingMethod
-from commands.polls.rules.options import own_answers
+from commands.polls.rules.options import list_custom_options
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.rules.verdict import ResultReason
 from storage.members import interests, memberships
@@ -22,33 +22,33 @@ from storage.session import UnitOfWork
 
 
 @frozen(kw_only=True)
-class Evidence:
+class ConsensusEvidence:
     """How people voted in a closed poll, for the person who determines its outcome.
 
     `in_favor` and `against` are None for a multipart poll, and if the result does not give them.
     """
 
-    seats: int
+    eligible: int
     """The number of people who could vote."""
     voted: int
     silent: int
     """The number who neither voted nor support an open objection."""
-    in_favour: int | None
+    in_favor: int | None
     against: int | None
     """The number against, without those who gave up their objection."""
-    assents: bool
-    too_few: bool = False
+    silence_is_consent: bool
+    has_too_few_votes: bool = False
     """Whether too few voted for any result."""
     open_objections: int = 0
-    unanswered: int = 0
+    unanswered_objections: int = 0
     """The number of open objections without a response."""
-    comments: int = 0
+    unanswered_comments: int = 0
     """The number of comments without a response, except those that anyone could have forged."""
-    overruled: int = 0
+    overruled_objections: int = 0
     """The number of objections that were overruled, which their authors have not given up."""
 
 
-def evidence(tx: UnitOfWork, poll: PollBase) -> Evidence:
+def collect_evidence(tx: UnitOfWork, poll: PollBase) -> ConsensusEvidence:
     """Collect the evidence for determining a closed poll's outcome.
 
     The numbers come from the stored result, in which no objector counts as in favour.
@@ -58,30 +58,32 @@ def evidence(tx: UnitOfWork, poll: PollBase) -> Evidence:
         objections.summarize_objections(tx, poll.id),
     )
     overall, verdict = result.overall, result.verdict
-    is_known = bool(result.method.traits.favour) and not overall.withheld and not poll.parts
-    given_up = sum(ballots.choice_of(tx, poll.id, number) == OBJECT for number in objection_summary.content)
-    return Evidence(
-        seats=overall.seats,
+    is_known = bool(result.method.traits.in_favor) and not overall.withheld and not poll.item_count
+    given_up = sum(
+        ballots.find_choice(tx, poll.id, number) == OBJECT for number in objection_summary.satisfied_authors
+    )
+    return ConsensusEvidence(
+        eligible=overall.voters,
         voted=overall.voted,
-        silent=overall.seats - overall.voted,
-        in_favour=verdict.yes if is_known else None,
+        silent=overall.voters - overall.voted,
+        in_favor=verdict.yes if is_known else None,
         against=max(0, verdict.no - given_up) if is_known else None,
-        assents=load_rules(poll.rules).assents,
-        too_few=verdict.no_result,
-        open_objections=len(objection_summary.standing),
-        unanswered=len(objection_summary.unanswered),
-        comments=comments.waiting(tx, poll.id),
-        overruled=len(objection_summary.overruled),
+        silence_is_consent=load_rules(poll.rules).silence_is_assent,
+        has_too_few_votes=verdict.has_no_result,
+        open_objections=len(objection_summary.open_ids),
+        unanswered_objections=len(objection_summary.unanswered_ids),
+        unanswered_comments=comments.count_unanswered(tx, poll.id),
+        overruled_objections=len(objection_summary.overruled_ids),
     )
 
 
-def winning_answers(poll: PollBase) -> tuple[str, ...]:
+def list_winning_options(poll: PollBase) -> tuple[str, ...]:
     """List the winning options of a closed poll as the audit log names them. Empty if it has no options."""
-    winners, options = result_json.load_result(poll.result).winners, personnel.recorded_options(poll)
+    winners, options = result_json.load_result(poll.result).winners, personnel.get_audit_options(poll)
     return tuple(options[int(pick[1:]) - 1] for pick in winners if pick.startswith("#"))
 
 
-def leaves_outcome(poll: PollBase) -> bool:
+def is_determined_by_person(poll: PollBase) -> bool:
     """Return whether a person determines a poll's outcome.
 
     That follows from its rules or its method, or from a tie under rules with a casting vote.
@@ -90,26 +92,26 @@ def leaves_outcome(poll: PollBase) -> bool:
         return False
     rules = load_rules(poll.rules)
     if rules.declared or not poll.result:
-        return rules.declared or poll.method in (VotingMethod.HUM, VotingMethod.ROUGH)
-    return to_declare(rules, result_json.load_result(poll.result))
+        return rules.declared or poll.method in (VotingMethod.HUM, VotingMethod.ROUGH_CONSENSUS)
+    return needs_determination(rules, result_json.load_result(poll.result))
 
 
-def tied_answers(poll: PollBase) -> tuple[str, ...]:
+def list_casting_vote_options(poll: PollBase) -> tuple[str, ...]:
     """List the tied options among which a casting vote decides. Empty if no casting vote is due."""
-    if not poll.result or not leaves_outcome(poll):
+    if not poll.result or not is_determined_by_person(poll):
         return ()
     verdict = result_json.load_result(poll.result).verdict
     tied = verdict.answers if verdict.case is ResultReason.TIE else ()
     return tuple(poll.options[int(pick[1:]) - 1] for pick, _ in tied if pick.startswith("#"))
 
 
-def meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
+def list_possible_meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
     """List what a designation could mean for a poll: "adopted", "not adopted", or one of its options.
 
     The list is empty if the designation is unambiguous.
     """
-    adopts, options = meaning(outcome), own_answers(poll.options)
-    if adopts is False or outcome in tied_answers(poll):
+    adopts, options = is_adopting_designation(outcome), list_custom_options(poll.options)
+    if adopts is False or outcome in list_casting_vote_options(poll):
         return ()
     if options:
         return options if adopts else (*options, "not adopted")
@@ -117,49 +119,57 @@ def meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
     return () if adopts and poll.method != VotingMethod.HUM else ("adopted", "not adopted")
 
 
-def why_not_neutral(
-    tx: UnitOfWork, poll: PollBase, participant: int, *, declaring: bool = False
+def find_neutrality_conflict(
+    tx: UnitOfWork, poll: PollBase, participant: int, *, is_determining: bool = False
 ) -> LazyText | None:
     """Return why a participant is not neutral in a poll, or None if they are.
 
     With `is_determining`, the proposer counts as neutral if the charter lets them determine the outcome.
     """
-    if poll.opener == participant and not (declaring and terms_of(tx, poll).asker_declares):
+    if poll.proposer == participant and not (is_determining and get_poll_policy(tx, poll).asker_declares):
         return Text("You asked the question.")
     if participant in poll.participants:
         return Text("The vote is about you.")
-    if participant in interests.declared(tx, poll.id):
+    if participant in interests.list_conflicted_participants(tx, poll.id):
         return Text("You declared an interest.")
-    if any(recusal.number == participant for recusal in alternates.recusals(tx, poll.id)):
+    if any(recusal.number == participant for recusal in alternates.list_recusals(tx, poll.id)):
         return Text("You stepped aside.")
-    if participant in objections.summarize_objections(tx, poll.id).ballots:
+    if participant in objections.summarize_objections(tx, poll.id).authors:
         return Text("You objected.")
-    if any(supporter.participant == participant for supporter in objections.supporters(tx, poll.id)):
+    if any(supporter.participant == participant for supporter in objections.list_supporters(tx, poll.id)):
         return Text("You supported an objection.")
     return None
 
 
-def why_not_declarer(tx: UnitOfWork, poll: PollBase, seat: Member | Membership) -> LazyText | None:
+def find_determiner_conflict(
+    tx: UnitOfWork, poll: PollBase, membership: Member | Membership
+) -> LazyText | None:
     """Return why a facilitator cannot determine a poll's outcome, or None if they can.
 
     Only a coordinator has the casting vote.
     """
-    if tied_answers(poll):
-        return None if seat.acts_as is Role.COORDINATOR else Text("A coordinator has the casting vote.")
-    return why_not_neutral(tx, poll, seat.number, declaring=True)
+    if list_casting_vote_options(poll):
+        return (
+            None
+            if membership.effective_role is Role.COORDINATOR
+            else Text("A coordinator has the casting vote.")
+        )
+    return find_neutrality_conflict(tx, poll, membership.number, is_determining=True)
 
 
-def declarers(tx: UnitOfWork, poll: PollBase) -> list[Member]:
+def list_determiners(tx: UnitOfWork, poll: PollBase) -> list[Member]:
     """List who should determine a poll's outcome.
 
     That is the proposer if the charter allows it, otherwise the neutral facilitators, otherwise the neutral
     coordinators.
     """
     facilitators = memberships.list_facilitators(tx, poll.group_id)
-    eligible = [membership for membership in facilitators if why_not_declarer(tx, poll, membership) is None]
-    proposer = [membership for membership in eligible if membership.number == poll.opener]
+    eligible = [
+        membership for membership in facilitators if find_determiner_conflict(tx, poll, membership) is None
+    ]
+    proposer = [membership for membership in eligible if membership.number == poll.proposer]
     return (
         proposer
-        or [membership for membership in eligible if membership.acts_as is Role.FACILITATOR]
+        or [membership for membership in eligible if membership.effective_role is Role.FACILITATOR]
         or eligible
     )

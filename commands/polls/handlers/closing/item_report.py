@@ -4,65 +4,78 @@ from __future__ import annotations
 
 from bot.blocks import Block
 from bot.framework.context import CommandContext
-from commands.polls.handlers.closing.outcome import outcomes_of_parts
+from commands.polls.handlers.closing.outcome import get_item_outcomes
 from commands.polls.models import PollDetails
-from commands.polls.rules.grades import Grade, grade
-from commands.polls.views import grades, report
+from commands.polls.rules.item_scores import ScoreTotal, make_score_total
+from commands.polls.views import item_scores, report
 from commands.polls.views import items as views
-from commands.polls.views.report import PartReport
+from commands.polls.views.report import ItemReport
 from storage.decisions import appeals
 from storage.objections import objections
-from storage.polls import ballots, parts, polls
+from storage.polls import ballots, poll_items, polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus
 from storage.session import UnitOfWork
 
 
-def on_parts(ctx: CommandContext[UnitOfWork], details: PollDetails) -> tuple[Block, ...]:
+def render_item_report(ctx: CommandContext[UnitOfWork], details: PollDetails) -> tuple[Block, ...]:
     """Render each item with its outcome and discussion. Once the poll has ended, a summary table comes first."""
     tx, parent = ctx.tx, details.poll
-    outcomes = outcomes_of_parts(tx, parent, public=ctx.is_outside)
+    outcomes = get_item_outcomes(tx, parent, public=ctx.is_outsider)
     discussed_ids = {objection.poll_id for objection in objections.list_for_poll(tx, parent.id)} | {
-        *appeals.parts(tx, parent.id)
+        *appeals.list_disputed_item_ids(tx, parent.id)
     }
     reports = [
-        PartReport(
+        ItemReport(
             item,
-            outcomes.get(item.part),
-            details.raised.of(item.id),
-            ctx.registry.within(ctx, "poll", item).blocks if item.id in discussed_ids else (),
+            outcomes.get(item.item_number),
+            details.objections.filter_by_item(item.id),
+            ctx.registry.collect_related_details(ctx, "poll", item).blocks
+            if item.id in discussed_ids
+            else (),
         )
-        for item in polls.list_items(tx, parent.id, ctx.person.id)
+        for item in polls.list_items(tx, parent.id, ctx.person_id.id)
     ]
-    if not details.is_over:  # While the poll is open, voters need to read every item.
-        return report.each_part(reports, None)
-    is_scored = parent.is_graded and parent.state == PollStatus.CLOSED
-    table = _grades(ctx, parent) if is_scored else report.table(reports)
-    return *table, *report.each_part(reports, details.outcome)
+    if not details.has_ended:  # While the poll is open, voters need to read every item.
+        return report.render_item_sections(reports, None)
+    is_scored = parent.is_scored and parent.state == PollStatus.CLOSED
+    table = _render_scores(ctx, parent) if is_scored else report.render_item_table(reports)
+    return *table, *report.render_item_sections(reports, details.outcome)
 
 
-def _grades(ctx: CommandContext[UnitOfWork], whole: Poll) -> tuple[Block, ...]:
+def _render_scores(ctx: CommandContext[UnitOfWork], parent: Poll) -> tuple[Block, ...]:
     """Render the score totals of the items that were not cancelled."""
-    items = [item for item in polls.list_items(ctx.tx, whole.id) if item.state != PollStatus.WITHDRAWN]
-    overall: dict[str, Grade] = {}
-    by_group: dict[str, dict[str, Grade]] = {}
-    by_region: dict[str, dict[str, Grade]] = {}
+    items = [item for item in polls.list_items(ctx.tx, parent.id) if item.state != PollStatus.WITHDRAWN]
+    overall: dict[str, ScoreTotal] = {}
+    by_group: dict[str, dict[str, ScoreTotal]] = {}
+    by_region: dict[str, dict[str, ScoreTotal]] = {}
     for item in items:
-        for vote in ballots.counts(ctx.tx, item.id):
-            score, group_scores = grade(vote.choice, vote.ballots), by_group.setdefault(vote.stakeholder, {})
-            overall[item.part] = overall.get(item.part, Grade()) + score
-            group_scores[item.part] = group_scores.get(item.part, Grade()) + score
-    for number, region, choice, voter_count in parts.votes_by_region(ctx.tx, whole.id):
+        for vote in ballots.count_votes(ctx.tx, item.id):
+            score, group_scores = (
+                make_score_total(vote.choice, vote.ballots),
+                by_group.setdefault(vote.stakeholder, {}),
+            )
+            overall[item.item_number] = overall.get(item.item_number, ScoreTotal()) + score
+            group_scores[item.item_number] = group_scores.get(item.item_number, ScoreTotal()) + score
+    for number, region, choice, voter_count in poll_items.count_votes_by_region(ctx.tx, parent.id):
         if number in overall:
             region_scores = by_region.setdefault(region, {})
-            region_scores[number] = region_scores.get(number, Grade()) + grade(choice, voter_count)
-    return grades.shown(items, overall, by_group, by_region, public=ctx.is_outside)
+            region_scores[number] = region_scores.get(number, ScoreTotal()) + make_score_total(
+                choice, voter_count
+            )
+    return item_scores.render_score_report(items, overall, by_group, by_region, public=ctx.is_outsider)
 
 
-def listed(ctx: CommandContext[UnitOfWork], whole: Poll, page: int) -> tuple[Block, ...]:
+def render_item_list(ctx: CommandContext[UnitOfWork], parent: Poll, page: int) -> tuple[Block, ...]:
     """Render one page of a poll's items for a chat. The result is empty beyond the last page."""
-    tx, start = ctx.tx, (page - 1) * views.ON_PAGE
-    items = polls.list_items(tx, whole.id, ctx.person.id)
-    labels = {number: outcome.word for number, outcome in outcomes_of_parts(tx, whole).items()}
-    page_items = [(item, labels.get(item.part)) for item in items[start : start + views.ON_PAGE]]
-    return views.listed(whole, page_items, page, len(items) > start + views.ON_PAGE) if page_items else ()
+    tx, start = ctx.tx, (page - 1) * views.ITEMS_PER_PAGE
+    items = polls.list_items(tx, parent.id, ctx.person_id.id)
+    labels = {number: outcome.label for number, outcome in get_item_outcomes(tx, parent).items()}
+    page_items = [
+        (item, labels.get(item.item_number)) for item in items[start : start + views.ITEMS_PER_PAGE]
+    ]
+    return (
+        views.render_item_page(parent, page_items, page, len(items) > start + views.ITEMS_PER_PAGE)
+        if page_items
+        else ()
+    )

@@ -10,13 +10,17 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.models.members import NEW_MEMBER_PERIOD
-from bot.parse.quorum import USUAL
+from bot.parse.quorum import DEFAULT_QUORUM
 from bot.parse.tokenizer import parse_id_number
-from commands.polls.handlers.closing.determination import Evidence, declarers, evidence
+from commands.polls.handlers.closing.determination import (
+    ConsensusEvidence,
+    collect_evidence,
+    list_determiners,
+)
 from commands.polls.handlers.details import get_rules
-from commands.polls.handlers.opening.charter_limits import terms_of
-from commands.polls.handlers.voting.quorum import needed_in
-from commands.polls.models import CARD
+from commands.polls.handlers.opening.charter_limits import get_poll_policy
+from commands.polls.handlers.voting.quorum import compute_group_quorum
+from commands.polls.models import CARD_MESSAGE
 from commands.polls.rules.methods import VotingMethod
 from storage.engine import outbox
 from storage.groups import groups
@@ -24,15 +28,15 @@ from storage.meetings import meetings
 from storage.objections import objections
 from storage.polls import ballots, polls, voter_rolls
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind
+from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
 
 _OUTAGE: Final = timedelta(hours=1)
 """A poll that closes this much too late did so because of downtime, during which nobody could object."""
-_HARMLESS: Final = (ChangeKind.CORRECTED, ChangeKind.TRANSLATED, ChangeKind.EXTENDED)
+_HARMLESS_CHANGES: Final = (PollChangeKind.CORRECTED, PollChangeKind.TRANSLATED, PollChangeKind.EXTENDED)
 
 
-def unopposed(tx: UnitOfWork, poll: Poll, at: datetime) -> Evidence | None:
+def find_unopposed_evidence(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> ConsensusEvidence | None:
     """Return the evidence that a meeting's agreement was unopposed, so that it needs no determination.
 
     Args:
@@ -43,57 +47,59 @@ def unopposed(tx: UnitOfWork, poll: Poll, at: datetime) -> Evidence | None:
     Returns:
         The evidence, in which attendees count as in favour, or None if a person has to weigh the result.
     """
-    if not poll.agreed_in or not _could_be_opposed(tx, poll, at):
+    if not poll.meeting_short_id or not _could_be_opposed(tx, poll, closed_at):
         return None
     # Even a settled objection calls for a determination.
     if objections.summarize_objections(tx, poll.id).objections:
         return None
-    trusted = {membership.number for membership in declarers(tx, poll)}
-    counts, backers = evidence(tx, poll), _backers(tx, poll, trusted)
-    turnout = terms_of(tx, poll).turnout or USUAL
-    quorum = needed_in(tx, poll.group_id, turnout, poll.method, poll.opens_at, poll.closes_at).later
+    trusted = {membership.number for membership in list_determiners(tx, poll)}
+    counts, backers = collect_evidence(tx, poll), _list_backers(tx, poll, trusted)
+    turnout = get_poll_policy(tx, poll).turnout or DEFAULT_QUORUM
+    quorum = compute_group_quorum(
+        tx, poll.group_id, turnout, poll.method, poll.opens_at, poll.closes_at
+    ).reduced
     rules = get_rules(poll)
     # Attendance does not count towards these quorums.
     has_quorum = rules.quorum or rules.group_quorum or rules.groups
-    is_cut_short = at < poll.closes_at and counts.silent
-    if counts.against or is_cut_short or (has_quorum and counts.too_few):
+    is_cut_short = closed_at < poll.closes_at and counts.silent
+    if counts.against or is_cut_short or (has_quorum and counts.has_too_few_votes):
         return None
-    if not backers - {poll.opener} or len(backers) < max(quorum, rules.least):
+    if not backers - {poll.proposer} or len(backers) < max(quorum, rules.least):
         # Few meetings take attendance. Where silence is consent, the word of someone who could determine the
         # outcome is enough.
-        return counts if counts.assents and poll.opener in trusted else None
-    in_favor = max(counts.in_favour or 0, len(backers))
-    silent = min(counts.silent, counts.seats - in_favor)
-    return replace(counts, in_favour=in_favor, silent=silent, too_few=False)
+        return counts if counts.silence_is_consent and poll.proposer in trusted else None
+    in_favor = max(counts.in_favor or 0, len(backers))
+    silent = min(counts.silent, counts.eligible - in_favor)
+    return replace(counts, in_favor=in_favor, silent=silent, has_too_few_votes=False)
 
 
-def _could_be_opposed(tx: UnitOfWork, poll: Poll, at: datetime) -> bool:
+def _could_be_opposed(tx: UnitOfWork, poll: Poll, closed_at: datetime) -> bool:
     """Return whether all members could see the agreed wording, and object to it, for the whole period."""
-    was_posted = outbox.how_many_posted(tx, CARD, poll.key) >= len(
+    was_posted = outbox.count_posted_cards(tx, CARD_MESSAGE, poll.key) >= len(
         groups.list_channel_addresses(tx, poll.group_id)
     )
     is_unchanged = poll.edited_at is None and all(
-        change.kind in _HARMLESS for change in polls.list_changes(tx, poll.id)
+        change.kind in _HARMLESS_CHANGES for change in polls.list_changes(tx, poll.id)
     )
-    was_running = not poll.late and at - poll.closes_at < _OUTAGE
+    was_running = not poll.posted_late and closed_at - poll.closes_at < _OUTAGE
     return was_posted and is_unchanged and was_running and not voter_rolls.count_removed(tx, poll.id)
 
 
-def _backers(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:
+def _list_backers(tx: UnitOfWork, poll: Poll, trusted: set[int]) -> set[int]:
     """Return the established members who attended the meeting and did not vote, or who voted in favour.
 
     Attendance counts if the member recorded it, or one of the `trusted`, who could determine the outcome anyway.
     """
-    meeting = meetings.by_number(tx, poll.group_id, parse_id_number(poll.agreed_in, "m"))
+    meeting = meetings.find_by_number(tx, poll.group_id, parse_id_number(poll.meeting_short_id, "m"))
     assert meeting is not None, "a meeting is never deleted"
     present = {
         attendee.participant
         for attendee in meetings.list_attendance(tx, meeting.id)
-        if attendee.here_at is not None and attendee.said_by in (attendee.participant, *trusted)
+        if attendee.arrived_at is not None and attendee.marked_by in (attendee.participant, *trusted)
     }
-    votes, favorable = ballots.own_choices(tx, poll.id), VotingMethod(poll.method).traits.favour
+    votes, favorable = ballots.list_own_choices(tx, poll.id), VotingMethod(poll.method).traits.in_favor
     agreeing = {number for number, choice in votes if choice in favorable}
     silent = present - {number for number, _ in votes}
     return (agreeing | silent).intersection(
-        voter_rolls.established(tx, poll.id, poll.opens_at - NEW_MEMBER_PERIOD)
+        voter_rolls.list_established_voters(tx, poll.id, poll.opens_at - NEW_MEMBER_PERIOD)
     )

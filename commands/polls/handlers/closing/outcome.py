@@ -13,11 +13,11 @@ from bot.blocks import Button, ButtonRow, Paragraph
 from bot.i18n import LazyText
 from bot.rendering.reply_json import deserialize_reply
 from commands.polls.handlers.closing import result_json
-from commands.polls.handlers.closing.determination import declarers, tied_answers
-from commands.polls.models import PollOutcome, is_over
+from commands.polls.handlers.closing.determination import list_casting_vote_options, list_determiners
+from commands.polls.models import PollOutcome, has_ended
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.results import PollResult
-from commands.polls.rules.secrecy import without_small_numbers
+from commands.polls.rules.secrecy import suppress_small_counts
 from commands.polls.views import elections as election_views
 from commands.polls.views import multipart, result, status
 from storage import elections
@@ -26,13 +26,13 @@ from storage.decisions.appeals import AppealStatus
 from storage.decisions.decisions import Decision, DecisionStatus
 from storage.objections import comments
 from storage.polls import closed, polls, signatures
-from storage.polls.closed import Over
+from storage.polls.closed import EndedPoll
 from storage.polls.polls import PollBase
-from storage.polls.states import PollStatus, Visibility
+from storage.polls.states import PollStatus, VoteVisibility
 from storage.session import UnitOfWork
 
 
-def get_outcome(tx: UnitOfWork, poll: PollBase | Over, *, public: bool = False) -> PollOutcome:
+def get_outcome(tx: UnitOfWork, poll: PollBase | EndedPoll, *, public: bool = False) -> PollOutcome:
     """Return the outcome of a poll or item that has ended.
 
     Args:
@@ -43,16 +43,16 @@ def get_outcome(tx: UnitOfWork, poll: PollBase | Over, *, public: bool = False) 
     Returns:
         The outcome, taking account of determinations, appeals and later decisions.
     """
-    row = poll if isinstance(poll, Over) else closed.of(tx, poll.id)
-    outcome, decision = _before_replacement(tx, row, public=public), row.decision
+    row = poll if isinstance(poll, EndedPoll) else closed.get_ended_poll(tx, poll.id)
+    outcome, decision = _get_original_outcome(tx, row, public=public), row.decision
     if row.poll.failure:
-        outcome = result.not_done(outcome, failure_of(row.poll)[0])
+        outcome = result.mark_not_carried_out(outcome, load_failure(row.poll)[0])
     if decision is not None and decision.state == DecisionStatus.SUPERSEDED:
-        outcome = status.replaced(outcome, decision)
+        outcome = status.make_replaced_outcome(outcome, decision)
     return outcome
 
 
-def failure_of(poll: PollBase) -> tuple[LazyText, tuple[Button, ...]]:
+def load_failure(poll: PollBase) -> tuple[LazyText, tuple[Button, ...]]:
     """Return why a poll's result could not be carried out, and the buttons for its proposer."""
     paragraph, button_row = deserialize_reply(poll.failure).blocks
     assert isinstance(paragraph, Paragraph)
@@ -60,83 +60,96 @@ def failure_of(poll: PollBase) -> tuple[LazyText, tuple[Button, ...]]:
     return paragraph.text, button_row.buttons
 
 
-def outcomes_of_parts(tx: UnitOfWork, whole: PollBase, *, public: bool = False) -> dict[str, PollOutcome]:
+def get_item_outcomes(tx: UnitOfWork, parent: PollBase, *, public: bool = False) -> dict[str, PollOutcome]:
     """Return the outcome of each item that has ended, by item number."""
-    rows = closed.parts(tx, whole.id)
-    return {row.poll.part: get_outcome(tx, row, public=public) for row in rows if is_over(row.poll)}
+    rows = closed.list_ended_items(tx, parent.id)
+    return {row.poll.item_number: get_outcome(tx, row, public=public) for row in rows if has_ended(row.poll)}
 
 
-def outcomes_of(
-    tx: UnitOfWork, listed: Iterable[PollBase], *, public: bool = False
+def get_outcomes(
+    tx: UnitOfWork, listed_polls: Iterable[PollBase], *, public: bool = False
 ) -> dict[int, PollOutcome]:
     """Return the outcome of each given poll that has ended, by poll id."""
-    return {poll.id: get_outcome(tx, poll, public=public) for poll in listed if is_over(poll)}
+    return {poll.id: get_outcome(tx, poll, public=public) for poll in listed_polls if has_ended(poll)}
 
 
-def visible_result(poll: PollBase, counted: PollResult, *, public: bool) -> PollResult:
+def get_visible_result(poll: PollBase, full_result: PollResult, *, public: bool) -> PollResult:
     """Return a result with small counts suppressed if the viewer is the public.
 
     A secret poll's result is returned as it is, because it never contains small counts.
     """
-    return without_small_numbers(counted) if public and poll.visibility != Visibility.SECRET else counted
+    return (
+        suppress_small_counts(full_result)
+        if public and poll.visibility != VoteVisibility.SECRET
+        else full_result
+    )
 
 
-def _before_replacement(tx: UnitOfWork, row: Over, *, public: bool) -> PollOutcome:
+def _get_original_outcome(tx: UnitOfWork, row: EndedPoll, *, public: bool) -> PollOutcome:
     """Return a poll's outcome, ignoring any later decision that superseded it."""
     poll, due_at, decision = row
     visible = (
-        visible_result(poll, result_json.load_result(poll.result), public=public) if poll.result else None
+        get_visible_result(poll, result_json.load_result(poll.result), public=public) if poll.result else None
     )
     if poll.state == PollStatus.WITHDRAWN:
-        outcome = status.cancelled(
-            polls.list_changes(tx, poll.id) or polls.list_changes(tx, poll.part_of or 0)
+        outcome = status.make_canceled_outcome(
+            polls.list_changes(tx, poll.id) or polls.list_changes(tx, poll.parent_id or 0)
         )
-    elif poll.method == VotingMethod.NAMES:
-        outcome = election_views.of_call(elections.list_candidates_for_poll(tx, poll))
+    elif poll.method == VotingMethod.NOMINATIONS:
+        outcome = election_views.make_nomination_outcome(elections.list_candidates_for_poll(tx, poll))
     elif poll.method == VotingMethod.SIGNATURES:
-        outcome = result.signed(signatures.signed(tx, poll.id))
+        outcome = result.make_letter_outcome(signatures.count_signatures(tx, poll.id))
     elif visible is None:
-        outcome = result.commented(comments.heard(tx, poll.id))
-    elif poll.is_check_in and not poll.is_graded:
-        outcome = result.checked_in(poll, visible)
+        outcome = result.make_comment_period_outcome(comments.count_comments(tx, poll.id))
+    elif poll.is_check_in and not poll.is_scored:
+        outcome = result.make_check_in_outcome(poll, visible)
     elif due_at is not None:
         # Items skip this query, which a report would repeat for each of them.
-        determiners = [] if poll.part else declarers(tx, poll)
-        tie = result.by_votes(poll, visible).text if tied_answers(poll) else None
-        outcome = status.waits(determiners[0].name if len(determiners) == 1 else "", due_at, tie)
-    elif poll.parts and (not poll.is_graded or (decision is not None and decision.is_declared)):
-        outcome = _of_whole(tx, row, public=public)
+        determiners = [] if poll.item_number else list_determiners(tx, poll)
+        tie = (
+            result.make_counted_outcome(poll, visible).explanation
+            if list_casting_vote_options(poll)
+            else None
+        )
+        outcome = status.make_pending_outcome(
+            determiners[0].name if len(determiners) == 1 else "", due_at, tie
+        )
+    elif poll.item_count and (not poll.is_scored or (decision is not None and decision.is_declared)):
+        outcome = _get_multipart_outcome(tx, row, public=public)
     elif decision is not None and decision.is_declared:
-        outcome = _as_declared(tx, decision)
+        outcome = _get_determined_outcome(tx, decision)
     else:
-        outcome = result.by_votes(poll, visible)
-    if poll.purpose == elections.VOTE:
-        outcome = election_views.of_vote(
+        outcome = result.make_counted_outcome(poll, visible)
+    if poll.purpose == elections.ELECTION_PURPOSE:
+        outcome = election_views.make_election_outcome(
             outcome, elections.get_by_key(tx, poll.subject), elections.list_candidates_for_poll(tx, poll)
         )
-    return replace(outcome, result=visible, decision=decision.short if decision else "")
+    return replace(outcome, result=visible, decision_short_id=decision.short_id if decision else "")
 
 
-def _of_whole(tx: UnitOfWork, row: Over, *, public: bool) -> PollOutcome:
+def _get_multipart_outcome(tx: UnitOfWork, row: EndedPoll, *, public: bool) -> PollOutcome:
     """Summarise the outcomes of the items, because a multipart poll has none of its own."""
     is_superseded = row.decision is not None and row.decision.state == DecisionStatus.SUPERSEDED
-    get_item_outcome = _before_replacement if is_superseded else get_outcome
+    get_item_outcome = _get_original_outcome if is_superseded else get_outcome
     item_outcomes = {
-        item.poll.part: get_item_outcome(tx, item, public=public) for item in closed.parts(tx, row.poll.id)
+        item.poll.item_number: get_item_outcome(tx, item, public=public)
+        for item in closed.list_ended_items(tx, row.poll.id)
     }
-    outcome = multipart.by_parts(row.poll, item_outcomes)
+    outcome = multipart.combine_item_outcomes(row.poll, item_outcomes)
     if row.decision is None or not row.decision.is_declared:
         return outcome
-    return status.whole(outcome, row.decision, [*item_outcomes.values()])
+    return status.add_multipart_determination(outcome, row.decision, [*item_outcomes.values()])
 
 
-def _as_declared(tx: UnitOfWork, decision: Decision) -> PollOutcome:
+def _get_determined_outcome(tx: UnitOfWork, decision: Decision) -> PollOutcome:
     if decision.state == DecisionStatus.SET_ASIDE:
-        return status.set_aside(
-            decision, max(appeals.list_for_decision(tx, decision.id), key=lambda appeal: appeal.answer_seq)
+        return status.make_set_aside_outcome(
+            decision, max(appeals.list_for_decision(tx, decision.id), key=lambda appeal: appeal.response_seq)
         )
-    is_untouched = decision.state == DecisionStatus.STANDS and decision.changed_seq == decision.rationale_seq
-    rows = [] if is_untouched else appeals.current(appeals.list_for_decision(tx, decision.id))
+    is_untouched = (
+        decision.state == DecisionStatus.IN_FORCE and decision.changed_seq == decision.rationale_seq
+    )
+    rows = [] if is_untouched else appeals.filter_current_cases(appeals.list_for_decision(tx, decision.id))
     gathering = next((appeal for appeal in reversed(rows) if appeal.state == AppealStatus.GATHERING), None)
-    supporters = 1 + len(appeals.supporters(tx, gathering.id)) if gathering else 0
-    return status.by_person(decision, rows, supporters)
+    supporters = 1 + len(appeals.list_supporters(tx, gathering.id)) if gathering else 0
+    return status.make_determined_outcome(decision, rows, supporters)

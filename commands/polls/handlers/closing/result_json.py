@@ -12,7 +12,7 @@ from typing import Any
 
 from bot.models.audit_chain import AuditValue
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.results import PollResult, ResultRow, Slot
+from commands.polls.rules.results import PollResult, ResultRow, SlotAvailability
 from commands.polls.rules.verdict import ResultReason, Verdict
 
 
@@ -24,7 +24,7 @@ def dump_result(result: PollResult) -> str:
 @lru_cache(maxsize=256)  # A digest reads each result several times.
 def load_result(text: str) -> PollResult:
     """Parse the output of `dump_result`."""
-    data = json.loads(text, object_hook=_with_tuples)
+    data = json.loads(text, object_hook=_convert_lists)
     verdict = data["verdict"]
     verdict.pop("parts", None)  # Older results have this key.
     return PollResult(
@@ -35,28 +35,28 @@ def load_result(text: str) -> PollResult:
             "overall": ResultRow(**data["overall"]),
             "lines": tuple(ResultRow(**row) for row in data["lines"]),
             "merged": data["merged"] and ResultRow(**data["merged"]),
-            "slots": tuple(Slot(**slot) for slot in data["slots"]),
+            "slots": tuple(SlotAvailability(**slot) for slot in data["slots"]),
         }
     )
 
 
-def _with_tuples(values: dict[str, Any]) -> dict[str, Any]:
+def _convert_lists(values: dict[str, Any]) -> dict[str, Any]:
     """Turn the lists in a JSON object back into tuples."""
-    return {name: _tuple(value) if isinstance(value, list) else value for name, value in values.items()}
+    return {name: _to_tuple(value) if isinstance(value, list) else value for name, value in values.items()}
 
 
-def _tuple(values: list[Any]) -> tuple[Any, ...]:
-    return tuple(_tuple(value) if isinstance(value, list) else value for value in values)
+def _to_tuple(values: list[Any]) -> tuple[Any, ...]:
+    return tuple(_to_tuple(value) if isinstance(value, list) else value for value in values)
 
 
-def outcome(result: PollResult) -> dict[str, AuditValue]:
+def to_public_facts(result: PollResult) -> dict[str, AuditValue]:
     """Return the audit facts of a result that anyone may see, however few voted."""
-    decides = result.method.traits.decides
+    decides = result.method.traits.is_decisive
     return {
         "passed": ("yes" if result.passed else "no") if decides else "undecided",
         "reason": result.verdict.case.value,
         "winners": list(result.winners),
-        "seats": result.overall.seats,
+        "seats": result.overall.voters,
         "voted": result.overall.voted,
     }
 
@@ -64,27 +64,27 @@ def outcome(result: PollResult) -> dict[str, AuditValue]:
 def to_audit_facts(result: PollResult) -> dict[str, AuditValue]:
     """Return the full result as audit facts. Stakeholder groups form a list, which keeps their order."""
     values: dict[str, AuditValue] = {
-        **outcome(result),
-        "overall": _line(result.overall),
-        "lines": [_line(row) for row in result.lines],
+        **to_public_facts(result),
+        "overall": _row_to_facts(result.overall),
+        "lines": [_row_to_facts(row) for row in result.lines],
     }
     if result.merged:
-        values["merged"] = _line(result.merged)
+        values["merged"] = _row_to_facts(result.merged)
     if result.slots and result.verdict.answers:
         values["suggested"] = result.verdict.answers[0][0]
     return values
 
 
-def _line(line: ResultRow) -> dict[str, AuditValue]:
-    values: dict[str, AuditValue] = {"seats": line.seats, "available": line.available, "voted": line.voted}
-    if line.stakeholder:
-        values["stakeholder"] = line.stakeholder
-    if line.enough is not None:
-        values["enough"] = "yes" if line.enough else "no"
-    if line.uncounted:
-        values["uncounted"] = line.uncounted
-    if line.withheld:
+def _row_to_facts(row: ResultRow) -> dict[str, AuditValue]:
+    values: dict[str, AuditValue] = {"seats": row.voters, "available": row.available, "voted": row.voted}
+    if row.stakeholder:
+        values["stakeholder"] = row.stakeholder
+    if row.enough is not None:
+        values["enough"] = "yes" if row.enough else "no"
+    if row.uncounted:
+        values["uncounted"] = row.uncounted
+    if row.withheld:
         values["counts"] = "withheld"
     else:
-        values["counts"] = [{"choice": choice, "ballots": count} for choice, count in line.counts if count]
+        values["counts"] = [{"choice": choice, "ballots": count} for choice, count in row.counts if count]
     return values

@@ -13,18 +13,18 @@ from bot.framework.events import PollEnded, PollEnding
 from bot.i18n import Text, join_and
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
-from bot.models.random_draw import draw_order, key_of
-from bot.parse.draw_sources import announcing, are_numbers, read_sources
-from commands.polls.commands import Draw
+from bot.models.random_draw import draw_order, make_draw_key
+from bot.parse.draw_sources import are_source_numbers, make_announcement_example, parse_sources
+from commands.polls.commands import BreakTie
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import binding_polls, result_json
-from commands.polls.handlers.details import ballots_of, build_details, get_rules
-from commands.polls.models import BREAK_TIE_JOB, DRAW
-from commands.polls.permissions import open_tie
-from commands.polls.rules.draws import after_draw, to_draw
+from commands.polls.handlers.details import build_details, get_rules, iter_ballot_counts
+from commands.polls.models import BREAK_TIE_JOB, DRAW_MESSAGE
+from commands.polls.permissions import get_unbroken_tie
+from commands.polls.rules.draws import apply_draw, list_draw_pool
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.results import PollResult
-from commands.polls.rules.totals import rankings
+from commands.polls.rules.totals import count_rankings
 from commands.polls.views import confirmations, draws
 from storage.engine import outbox
 from storage.groups import groups
@@ -38,98 +38,102 @@ TIEBREAK_PERIOD = timedelta(days=14)
 AUTOMATIC_DRAW = Text("a random number from Convenor")
 
 
-def keep_tie(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
+def store_tie(tx: UnitOfWork, poll: Poll, result: PollResult) -> None:
     """Store what a draw needs if a poll has just ended in a tie. An election also gets a deadline for the draw."""
     rules = get_rules(poll)
-    pool = to_draw(rules, poll.options, result)
+    pool = list_draw_pool(rules, poll.options, result)
     if pool:
         is_ranked = rules.method is VotingMethod.RANKED
-        ties.keep(tx, poll, pool, rankings(rules, ballots_of(tx, poll, rules)) if is_ranked else ())
-        if poll.people:
+        ties.add_tie(
+            tx, poll, pool, count_rankings(rules, iter_ballot_counts(tx, poll, rules)) if is_ranked else ()
+        )
+        if poll.participant_numbers:
             outbox.schedule_job(tx, BREAK_TIE_JOB, poll.key, poll.closes_at + TIEBREAK_PERIOD)
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_draw_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Make the form ask for the sources' numbers once the sources have been announced."""
-    poll: Poll | None = known.get("poll")
-    tie = ties.of(ctx.tx, poll.id) if poll is not None else None
+    poll: Poll | None = arguments.get("poll")
+    tie = ties.find_tie(ctx.tx, poll.id) if poll is not None else None
     if tie is None or not tie.sources:
         return form
     hint = Text("{sources}", sources=join_and(*tie.sources))
     return form.map_fields(lambda field: replace(field, label=Text("Their numbers"), hint=hint))
 
 
-def draw(ctx: CommandContext[UnitOfWork], command: Draw) -> Reply:
+def announce_or_draw(ctx: CommandContext[UnitOfWork], command: BreakTie) -> Reply:
     """Announce the sources of a draw or, if the caller gives their numbers, break the tie."""
     poll = command.poll
-    tie, sources = open_tie(ctx, poll), read_sources(command.sources)
+    tie, sources = get_unbroken_tie(ctx, poll), parse_sources(command.sources)
     if not sources:
         example = Text("EuroMillions of friday")
         raise invalid_argument(
             "sources", Text("Name at least one source, such as {example}.", example=example)
         )
-    if are_numbers(sources, tie.sources, announcing(f"/poll {poll.short} draw")):
+    if are_source_numbers(sources, tie.sources, make_announcement_example(f"/poll {poll.short_id} draw")):
         break_tie(ctx, poll, tie, sources, ctx.membership.number)
         decided_poll = polls.find_by_key(ctx.tx, poll.group_id, poll.key)
         assert decided_poll is not None, "a poll is never deleted"
-        return Reply(confirmations.ended(build_details(ctx.tx, decided_poll, ctx.group)))
-    return _announce(ctx, poll, tie, sources)
+        return Reply(confirmations.render_poll_ended(build_details(ctx.tx, decided_poll, ctx.group)))
+    return _announce_sources(ctx, poll, tie, sources)
 
 
 def post_draw_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Queue the message about a poll's draw for every channel of its group."""
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
-        outbox.enqueue_card(ctx.tx, DRAW, poll.key, channel, ctx.now)
+        outbox.enqueue_card(ctx.tx, DRAW_MESSAGE, poll.key, channel, ctx.now)
 
 
-def _announce(ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
+def _announce_sources(
+    ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, sources: tuple[str, ...]
+) -> Reply:
     """Record and post the sources of a draw.
 
     Earlier sources are named too, so that nobody can quietly wait for numbers that suit them.
     """
     tx = ctx.tx
-    previous = tuple(dict.fromkeys((*tie.sources, *tie.before)))
-    facts: dict[str, AuditValue] = {"pool": _labels(poll, tie), "sources": list(sources)}
+    previous = tuple(dict.fromkeys((*tie.sources, *tie.previous_sources)))
+    facts: dict[str, AuditValue] = {"pool": _list_pool_labels(poll, tie), "sources": list(sources)}
     if previous:
         facts["instead_of"] = list(previous)
     log_poll_event(ctx, poll, "poll.draw_announced", ctx.membership.number, facts)
-    outbox.refresh_cards(tx, DRAW, poll.key)
+    outbox.refresh_cards(tx, DRAW_MESSAGE, poll.key)
     if not tie.sources:
         post_draw_card(ctx, poll)
-    tie.sources, tie.before = sources, previous
-    return Reply(draws.draw_announced(build_details(tx, poll, ctx.group)))
+    tie.sources, tie.previous_sources = sources, previous
+    return Reply(draws.render_draw_announcement(build_details(tx, poll, ctx.group)))
 
 
 def break_tie(
-    ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, numbers: tuple[str, ...], by: int | None
+    ctx: CommandContext[UnitOfWork], poll: Poll, tie: PollTie, numbers: tuple[str, ...], actor: int | None
 ) -> None:
     """Draw from the given numbers, complete and announce the result, and carry it out if it has a purpose.
 
     `actor` is None for an automatic draw.
     """
-    tx, picks = ctx.tx, draw_order(numbers, len(tie.pool))
-    drawn_order = tuple(tie.pool[pick - 1] for pick in picks)
-    result = after_draw(
+    tx, picks = ctx.tx, draw_order(numbers, len(tie.options))
+    drawn_order = tuple(tie.options[pick - 1] for pick in picks)
+    result = apply_draw(
         get_rules(poll), poll.options, result_json.load_result(poll.result), tie.ballots, drawn_order
     )
     facts: dict[str, AuditValue] = {
-        "pool": _labels(poll, tie),
+        "pool": _list_pool_labels(poll, tie),
         "values": list(numbers),
-        "key": key_of(numbers),
+        "key": make_draw_key(numbers),
         "picks": list(picks),
         "result": result_json.to_audit_facts(result),
     }
-    log_poll_event(ctx, poll, "poll.drawn", by, facts)
-    tie.numbers, tie.taken = numbers, drawn_order
-    tie.counted = "[]"  # The rankings of a secret poll must not outlive the count.
-    polls.get_row(tx, poll.id).result = result_json.dump_result(result)
-    outbox.refresh_cards(tx, DRAW, poll.key)
+    log_poll_event(ctx, poll, "poll.drawn", actor, facts)
+    tie.numbers, tie.drawn_order = numbers, drawn_order
+    tie.rankings = "[]"  # The rankings of a secret poll must not outlive the count.
+    polls.get_poll_row(tx, poll.id).result = result_json.dump_result(result)
+    outbox.refresh_cards(tx, DRAW_MESSAGE, poll.key)
     ending = PollEnding.PASSED if result.passed else PollEnding.FAILED
     if result.passed:
-        ctx.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
+        ctx.emit(PollEnded(key=poll.key, short_id=poll.short_id, group_id=poll.group_id, ending=ending))
     if poll.purpose:
-        binding_polls.carry_out(ctx, poll.key, ending)
+        binding_polls.carry_out_result(ctx, poll.key, ending)
 
 
-def _labels(poll: Poll, tie: PollTie) -> list[AuditValue]:
-    return [personnel.recorded_options(poll)[int(pick[1:]) - 1] for pick in tie.pool]
+def _list_pool_labels(poll: Poll, tie: PollTie) -> list[AuditValue]:
+    return [personnel.get_audit_options(poll)[int(pick[1:]) - 1] for pick in tie.options]

@@ -10,110 +10,122 @@ from bot.framework.undo import UNDO_PERIOD
 from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from commands.polls.commands import Reopen, Withdraw
+from commands.polls.commands import CancelPoll, ReopenPoll
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing import result_json
-from commands.polls.handlers.closing.close import end
-from commands.polls.handlers.details import count
+from commands.polls.handlers.closing.close import end_poll
+from commands.polls.handlers.details import compute_result
 from commands.polls.handlers.opening import multipart, vote_invalidation
-from commands.polls.handlers.opening.create import add_closing_timers
-from commands.polls.handlers.opening.recurring import still_comes
+from commands.polls.handlers.opening.create import schedule_closing_jobs
+from commands.polls.handlers.opening.recurring import render_next_round_notice
 from commands.polls.models import FINALIZE_CANCELLATION_JOB, OPEN_JOB, PollReopened
-from commands.polls.permissions import (
-    may_reopen,
-    require_can_cancel,
-)
+from commands.polls.permissions import require_can_cancel, require_can_reopen
 from commands.polls.views import confirmations
 from commands.polls.views.labels import make_poll_button, make_repeat_button
 from storage import audit
 from storage.account import change_notices, notifications
 from storage.engine import outbox
 from storage.objections import objections
-from storage.polls import (
-    ballots,
-    office_votes,
-    parts,
-    poll_series,
-    polls,
-    text_versions,
-)
+from storage.polls import ballots, office_votes, poll_items, poll_series, polls, text_versions
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, PollStatus, Visibility
+from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
 from storage.session import UnitOfWork
 
 
-def withdraw(ctx: CommandContext[UnitOfWork], command: Withdraw) -> Reply:
+def cancel_poll(ctx: CommandContext[UnitOfWork], command: CancelPoll) -> Reply:
     """Cancel a poll or one of its items. As an undo of posting, it is refused once anyone has voted."""
     poll, is_undo = command.poll, ctx.is_undo
     require_can_cancel(ctx, poll)
     if is_undo:
-        form_button = make_poll_button(poll, Text("Cancel poll"), Withdraw.path, window="yes")
-        if ballots.any_cast(ctx.tx, poll.id):
+        form_button = make_poll_button(poll, Text("Cancel poll"), CancelPoll.path, window="yes")
+        if ballots.has_ballots(ctx.tx, poll.id):
             raise undo_expired_error(Text("Somebody has voted."), form_button)
-        if poll.visibility == Visibility.SECRET and poll.edited_at:  # The edit may have deleted votes.
+        if poll.visibility == VoteVisibility.SECRET and poll.edited_at:  # The edit may have deleted votes.
             raise undo_expired_error(Text("It has changed since."), form_button)
-    if poll.part_of is not None:
-        return _cancel_part(ctx, poll, command.reason)
-    cancel(ctx, poll, ChangeKind.UNDONE if is_undo else ChangeKind.WITHDRAWN, command.reason)
-    if is_undo and (scheduled := poll_series.next_planned(ctx.tx, poll.id)) is not None:
+    if poll.parent_id is not None:
+        return _cancel_item(ctx, poll, command.reason)
+    end_as_cancelled(
+        ctx, poll, PollChangeKind.UNDONE if is_undo else PollChangeKind.WITHDRAWN, command.reason
+    )
+    if is_undo and (scheduled := poll_series.find_scheduled_poll(ctx.tx, poll.id)) is not None:
         next_poll = polls.find_by_key(ctx.tx, scheduled.group_id, scheduled.key)
         assert next_poll is not None, "a poll is never deleted"
-        cancel(ctx, next_poll, ChangeKind.UNDONE)  # Undoing the first poll of a series undoes the series.
-    next_round_notice = still_comes(ctx.tx, poll, was_edited=False)
+        end_as_cancelled(
+            ctx, next_poll, PollChangeKind.UNDONE
+        )  # Undoing the first poll of a series undoes the series.
+    next_round_notice = render_next_round_notice(ctx.tx, poll, was_edited=False)
     can_reopen = not office_votes.is_about_office(poll)
-    confirmation = confirmations.withdrawn(poll, command.reason, undone=is_undo, can_reopen=can_reopen)
-    return Reply((*confirmation, *next_round_notice), otherwise=make_repeat_button(poll))
+    confirmation = confirmations.render_poll_canceled(
+        poll, command.reason, is_undone=is_undo, can_reopen=can_reopen
+    )
+    return Reply((*confirmation, *next_round_notice), undo_button=make_repeat_button(poll))
 
 
-def _cancel_part(ctx: CommandContext[UnitOfWork], part: Poll, reason: str) -> Reply:
+def _cancel_item(ctx: CommandContext[UnitOfWork], item: Poll, reason: str) -> Reply:
     """Cancel one item. Its votes and objections are kept, but no longer hold up the poll."""
-    tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, part)
+    tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, item)
     if all(
-        sibling.id == part.id or sibling.state == PollStatus.WITHDRAWN
-        for sibling in parts.texts(tx, parent.id)
+        sibling.id == item.id or sibling.state == PollStatus.WITHDRAWN
+        for sibling in poll_items.list_item_rows(tx, parent.id)
     ):
-        form_button = make_poll_button(parent, Text("Cancel poll"), Withdraw.path, window="yes")
+        form_button = make_poll_button(parent, Text("Cancel poll"), CancelPoll.path, window="yes")
         raise CommandError(
             Text("This is the last part. Cancel the whole poll instead."), buttons=(form_button,)
         )
-    cancel(ctx, part, ChangeKind.WITHDRAWN, reason)
+    end_as_cancelled(ctx, item, PollChangeKind.WITHDRAWN, reason)
     if parent.state == PollStatus.OPEN:
-        _show_parts(ctx, part.model_copy(update={"state": PollStatus.WITHDRAWN}), None)
-        multipart.check_who_finished(ctx, parent)
-    open_objections = len(objections.summarize_objections(tx, part.id).standing)
-    return Reply(confirmations.withdrawn(part, reason, undone=False, objections=open_objections))
+        _update_parent_versions(ctx, item.model_copy(update={"state": PollStatus.WITHDRAWN}), None)
+        multipart.update_finished_voters(ctx, parent)
+    open_objections = len(objections.summarize_objections(tx, item.id).open_ids)
+    return Reply(
+        confirmations.render_poll_canceled(item, reason, is_undone=False, open_objections=open_objections)
+    )
 
 
-def _show_parts(ctx: CommandContext[UnitOfWork], part: Poll, changed: str | None) -> None:
+def _update_parent_versions(
+    ctx: CommandContext[UnitOfWork], item: Poll, changed_language: str | None
+) -> None:
     """Update the parent's text versions, because its buttons apply only to items that are not cancelled.
 
     See `TextVersions.after_edit` for `changed_language`.
     """
-    assert part.part_of is not None, "the poll is an item"
-    versions = vote_invalidation.readings_of(ctx.tx, part, ctx.group.language, changed)
-    polls.get_row(ctx.tx, part.part_of).readings = versions[part.part_of]
+    assert item.parent_id is not None, "the poll is an item"
+    versions = vote_invalidation.compute_text_versions(ctx.tx, item, ctx.group.language, changed_language)
+    polls.get_poll_row(ctx.tx, item.parent_id).text_versions = versions[item.parent_id]
 
 
-def cancel(ctx: CommandContext[UnitOfWork], poll: Poll, kind: ChangeKind, reason: str = "") -> None:
+def end_as_cancelled(
+    ctx: CommandContext[UnitOfWork], poll: Poll, kind: PollChangeKind, reason: str = ""
+) -> None:
     """End a poll without an outcome, and notify its proposer and voters.
 
     Hidden votes stay hidden while the poll can be reopened. Otherwise the proposer could cancel it to see them.
     """
     tx, result = ctx.tx, ""
     member_facts: dict[str, AuditValue] = {}
-    if poll.visibility == Visibility.OPEN and ballots.any_cast(tx, poll.id) and not multipart.is_large(poll):
-        interim = count(tx, poll, objections.summarize_objections(tx, poll.id))
+    if (
+        poll.visibility == VoteVisibility.OPEN
+        and ballots.has_ballots(tx, poll.id)
+        and not multipart.is_large(poll)
+    ):
+        interim = compute_result(tx, poll, objections.summarize_objections(tx, poll.id))
         member_facts["tally"], result = result_json.to_audit_facts(interim), result_json.dump_result(interim)
     seq = log_poll_event(
-        ctx, poll, _entry(poll), ctx.membership.number, members=member_facts, reason=reason, change=kind
+        ctx,
+        poll,
+        _get_cancellation_kind(poll),
+        ctx.membership.number,
+        member_facts=member_facts,
+        reason=reason,
+        change=kind,
     )
-    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.opener])
+    proposer_ids = notifications.list_person_ids(tx, poll.group_id, [poll.proposer])
     change_notices.add_change_notice(
-        ctx, seq, poll.question, (*proposer_ids, *ballots.persons_who_voted(tx, poll.id))
+        ctx, seq, poll.question, (*proposer_ids, *ballots.list_voter_person_ids(tx, poll.id))
     )
     outbox.cancel_jobs(tx, OPEN_JOB, poll.key)
-    end(ctx, poll, PollStatus.WITHDRAWN, result, PollEnding.WITHDRAWN)
-    if poll.visibility == Visibility.SECRET or _is_counted_later(tx, poll):
+    end_poll(ctx, poll, PollStatus.WITHDRAWN, result, PollEnding.WITHDRAWN)
+    if poll.visibility == VoteVisibility.SECRET or _is_counted_later(tx, poll):
         outbox.schedule_job(tx, FINALIZE_CANCELLATION_JOB, poll.key, ctx.now + UNDO_PERIOD)
 
 
@@ -122,47 +134,51 @@ def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
 
     Multipart polls are excluded, because the votes on one item would reveal those on the others.
     """
-    is_single = not poll.parts and poll.part_of is None
-    return poll.visibility == Visibility.AFTER and is_single and ballots.any_cast(tx, poll.id)
+    is_single = not poll.item_count and poll.parent_id is None
+    return poll.visibility == VoteVisibility.AFTER and is_single and ballots.has_ballots(tx, poll.id)
 
 
-def _entry(poll: Poll) -> str:
+def _get_cancellation_kind(poll: Poll) -> str:
     """Return the kind of audit entry that records the cancellation of a poll or item."""
-    return "poll.withdrawn" if poll.part_of is None else "poll.part-withdrawn"
+    return "poll.withdrawn" if poll.parent_id is None else "poll.part-withdrawn"
 
 
-def reopen(ctx: CommandContext[UnitOfWork], command: Reopen) -> Reply:
+def reopen_poll(ctx: CommandContext[UnitOfWork], command: ReopenPoll) -> Reply:
     """Reopen a cancelled poll or item with all of its votes."""
     poll, tx = command.poll, ctx.tx
-    may_reopen(ctx, poll)
+    require_can_reopen(ctx, poll)
     ctx.emit(PollReopened(poll))
-    if cancellation := audit.latest_of_kind(tx, poll.group_id, poll.short, _entry(poll)):
+    if cancellation := audit.find_latest_of_kind(
+        tx, poll.group_id, poll.short_id, _get_cancellation_kind(poll)
+    ):
         change_notices.retract_change_notice(tx, poll.group_id, cancellation.seq, ctx.now)
-    if poll.part_of is not None:
-        return _reopen_part(ctx, poll)
+    if poll.parent_id is not None:
+        return _reopen_item(ctx, poll)
     assert poll.ended_at is not None
     had_begun = poll.opens_at <= poll.ended_at
     state = PollStatus.OPEN if had_begun else PollStatus.SCHEDULED
-    row = polls.get_row(tx, poll.id)
+    row = polls.get_poll_row(tx, poll.id)
     row.state, row.ended_at, row.result = state, None, ""
-    if poll.parts:
-        parts.reopen(tx, poll.id, state)
+    if poll.item_count:
+        poll_items.reopen_items(tx, poll.id, state)
     outbox.cancel_jobs(tx, FINALIZE_CANCELLATION_JOB, poll.key)
     if had_begun:
-        add_closing_timers(ctx, poll, poll.closes_at)
+        schedule_closing_jobs(ctx, poll, poll.closes_at)
     else:
         outbox.schedule_job(tx, OPEN_JOB, poll.key, max(poll.opens_at, ctx.now))
-    log_poll_event(ctx, poll, "poll.reopened", ctx.membership.number, change=ChangeKind.REOPENED)
-    return Reply(confirmations.reopened(poll))
+    log_poll_event(ctx, poll, "poll.reopened", ctx.membership.number, change=PollChangeKind.REOPENED)
+    return Reply(confirmations.render_poll_reopened(poll))
 
 
-def _reopen_part(ctx: CommandContext[UnitOfWork], part: Poll) -> Reply:
+def _reopen_item(ctx: CommandContext[UnitOfWork], item: Poll) -> Reply:
     """Reopen an item, and ask those who voted only on the other items to vote on it."""
-    tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, part)
-    row = polls.get_row(tx, part.id)
+    tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, item)
+    row = polls.get_poll_row(tx, item.id)
     row.state, row.ended_at, row.result = parent.state, None, ""
-    log_poll_event(ctx, part, "poll.reopened", ctx.membership.number, change=ChangeKind.REOPENED)
+    log_poll_event(ctx, item, "poll.reopened", ctx.membership.number, change=PollChangeKind.REOPENED)
     if parent.state == PollStatus.OPEN:
-        _show_parts(ctx, part.model_copy(update={"state": parent.state}), text_versions.EVERYBODY)
-        parts.wait_for(tx, parent.id, part.id)
-    return Reply(confirmations.reopened(part))
+        _update_parent_versions(
+            ctx, item.model_copy(update={"state": parent.state}), text_versions.ALL_LANGUAGES
+        )
+        poll_items.mark_voters_unfinished(tx, parent.id, item.id)
+    return Reply(confirmations.render_poll_reopened(item))

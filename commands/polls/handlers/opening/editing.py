@@ -10,100 +10,104 @@ from fractions import Fraction
 from typing import Any
 
 from bot.blocks import ButtonRow
-from bot.dates.predicates import either, is_date
+from bot.dates.predicates import is_date, split_date_alternatives
 from bot.dates.timezones import get_timezone
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, require_change
 from bot.framework.buttons import undo_expired_error
 from bot.framework.context import CommandContext
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
-from bot.i18n import Code, LazyText, RelativeTime, Text, verbatim
+from bot.i18n import Code, LazyText, RelativeTime, Text, verbatim_text
 from bot.models import audit_chain
 from bot.models.arguments import join_list
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Form, Reply
-from bot.parse.urls import invalid_url_text, is_public_url
-from commands.polls.commands import Amend, Extend
+from bot.parse.urls import format_invalid_url, is_public_url
+from commands.polls.commands import EditPoll, ExtendPoll
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import get_roll, get_rules
 from commands.polls.handlers.opening import vote_invalidation
-from commands.polls.handlers.opening.charter_limits import TIME_TO_READ, terms_of, time_to_read
-from commands.polls.handlers.opening.create import add_closing_timers, cancel_closing_timers
-from commands.polls.handlers.opening.recurring import still_comes
-from commands.polls.handlers.opening.validation import LONGEST, share_of, stored_answers, wrong_options
-from commands.polls.handlers.voting.eligibility import return_places
-from commands.polls.handlers.voting.quorum import apply_quorum, asked_at, with_time
-from commands.polls.models import Edit
-from commands.polls.permissions import (
-    may_amend,
-    may_extend,
+from commands.polls.handlers.opening.charter_limits import TIME_TO_READ, get_poll_policy, get_time_to_read
+from commands.polls.handlers.opening.create import cancel_closing_jobs, schedule_closing_jobs
+from commands.polls.handlers.opening.recurring import render_next_round_notice
+from commands.polls.handlers.opening.validation import (
+    MAX_POLL_DURATION,
+    check_poll_options,
+    convert_quorum_to_share,
+    prepare_options,
 )
-from commands.polls.rules.item_lists import PartText, part_from
+from commands.polls.handlers.voting.eligibility import restore_replaced_members
+from commands.polls.handlers.voting.quorum import apply_quorum, apply_reduced_quorum, get_asked_at
+from commands.polls.models import PollEdit
+from commands.polls.permissions import require_can_extend, require_can_reword
+from commands.polls.rules.item_lists import ItemText, make_item_text
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.poll_rules import PollRules, roll_total
-from commands.polls.rules.spelling import corrected_answers, corrections
+from commands.polls.rules.poll_rules import PollRules, sum_roll
+from commands.polls.rules.spelling import find_option_corrections, find_spelling_corrections
 from commands.polls.rules.thresholds import Threshold
-from commands.polls.rules.time_slots import is_day, moment
+from commands.polls.rules.time_slots import is_all_day_slot, parse_slot
 from commands.polls.views import confirmations
 from commands.polls.views import translations as views
-from commands.polls.views.decision_rule import participation
+from commands.polls.views.decision_rule import describe_quorum
 from commands.polls.views.labels import join_sentences, make_poll_button
 from storage import audit
 from storage.account import change_notices, notifications
-from storage.db.base import short_id
+from storage.db.base import format_short_id
 from storage.objections import objections
 from storage.polls import polls, text_versions
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, PollStatus
-from storage.polls.text_versions import Asked
+from storage.polls.states import PollChangeKind, PollStatus
+from storage.polls.text_versions import ExtraPollTexts
 from storage.session import UnitOfWork
 
-LATE = timedelta(hours=24)
+LATE_OBJECTION_PERIOD = timedelta(hours=24)
 """An objection this close to the deadline postpones it."""
-TIME_TO_ANSWER = timedelta(hours=48)
+TIME_TO_RESPOND = timedelta(hours=48)
 """How long a poll stays open after a late objection."""
-_SPARE = timedelta(hours=1)
+_JOB_DELAY_MARGIN = timedelta(hours=1)
 """The margin for a job that runs late."""
-MOST_CORRECTED = 5
+MAX_CORRECTED_WORDS = 5
 """The limit for one spelling correction, because voters are told every word."""
-NOTHING = "-"
+CLEAR_VALUE = "-"
 """What a user types to remove a text or a link."""
 
 
-def edit_window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_edit_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Prefill the edit form with the poll's current texts and, if it has its own, its options."""
-    poll: Poll | None = known.get("poll")
+    poll: Poll | None = arguments.get("poll")
     if poll is None:
         return form
-    if not poll.options or poll.is_graded:
+    if not poll.options or poll.is_scored:
         form = replace(form, fields=tuple(field for field in form.fields if field.name != "options"))
     options: Iterable[str] = poll.options
     if poll.method == VotingMethod.AVAILABILITY:
-        timezone = get_timezone(ctx.locale.zone)
+        timezone = get_timezone(ctx.locale.timezone)
         options = (
-            slot if is_day(slot) else f"{moment(slot).astimezone(timezone):%Y-%m-%d %H:%M}"
+            slot if is_all_day_slot(slot) else f"{parse_slot(slot).astimezone(timezone):%Y-%m-%d %H:%M}"
             for slot in poll.options
         )
-    return form.filled({"question": poll.question, "options": "\n".join(options), **Asked.of(poll)})
+    return form.with_initial_values(
+        {"question": poll.question, "options": "\n".join(options), **ExtraPollTexts.extract(poll)}
+    )
 
 
-def amend(ctx: CommandContext[UnitOfWork], command: Amend) -> Reply:
+def edit_poll(ctx: CommandContext[UnitOfWork], command: EditPoll) -> Reply:
     """Edit a poll's texts or raise its quorum.
 
     Nobody is counted on a question that they did not see, so voters are asked again unless only the
     spelling changes.
     """
     poll = command.poll
-    may_amend(ctx, poll)
-    if ctx.is_typed and is_date(command.question) and not either(command.question):
-        raise _is_a_date(poll, command.question)
+    require_can_reword(ctx, poll)
+    if ctx.is_typed and is_date(command.question) and not split_date_alternatives(command.question):
+        raise _date_as_question_error(poll, command.question)
     if command.options not in ((), poll.options) and ctx.is_typed and not command.spelling:
         text = Text("Who has voted is asked to vote again. Change the answers?")
         raise invalid_argument("options", text, (Text("Change answers"), join_list(command.options)))
-    return _edit(ctx, command, {})
+    return _apply_edit(ctx, command, {})
 
 
-def reword_part(
-    ctx: CommandContext[UnitOfWork], part: Poll, wording: str, reason: str, facts: Mapping[str, AuditValue]
+def reword_item(
+    ctx: CommandContext[UnitOfWork], item: Poll, wording: str, reason: str, facts: Mapping[str, AuditValue]
 ) -> Reply:
     """Replace the wording of an item, as an edit that the calling feature has already authorised.
 
@@ -120,39 +124,50 @@ def reword_part(
     Raises:
         CommandError: Nothing changes, or the deadline is too close for an edit.
     """
-    is_truncated = part.question.endswith("…") and part.text.startswith(part.question[:-1])
-    has_heading = bool(part.text) and not is_truncated
-    item_text = PartText(part.part, part.question, wording) if has_heading else part_from(part.part, wording)
-    return _edit(
-        ctx, Amend(poll=part, question=item_text.title, text=item_text.text or NOTHING, reason=reason), facts
+    is_truncated = item.question.endswith("…") and item.text.startswith(item.question[:-1])
+    has_heading = bool(item.text) and not is_truncated
+    item_text = (
+        ItemText(item.item_number, item.question, wording)
+        if has_heading
+        else make_item_text(item.item_number, wording)
+    )
+    return _apply_edit(
+        ctx,
+        EditPoll(poll=item, question=item_text.title, text=item_text.text or CLEAR_VALUE, reason=reason),
+        facts,
     )
 
 
-def _edit(ctx: CommandContext[UnitOfWork], command: Amend, more: Mapping[str, AuditValue]) -> Reply:
+def _apply_edit(
+    ctx: CommandContext[UnitOfWork], command: EditPoll, extra_facts: Mapping[str, AuditValue]
+) -> Reply:
     poll, tx = command.poll, ctx.tx
-    before = _texts_of(poll)
-    question, is_proposal = command.question or poll.question, poll.is_graded and not poll.parts
+    before = _get_texts(poll)
+    question, is_proposal = command.question or poll.question, poll.is_scored and not poll.item_count
     texts: dict[str, Any] = {
         "question": question,
-        **{name: _amended(raw, before[name]) for name, raw in Asked.of(command).items()},
+        **{
+            name: _resolve_edited_text(raw, before[name])
+            for name, raw in ExtraPollTexts.extract(command).items()
+        },
         # In a scored poll without items, the only option is the proposal itself.
-        "options": (question,) if is_proposal else _new_answers(ctx, poll, command.options),
+        "options": (question,) if is_proposal else _validate_new_options(ctx, poll, command.options),
     }
     if texts["link"] and not is_public_url(texts["link"]):
-        raise invalid_argument("link", invalid_url_text())
+        raise invalid_argument("link", format_invalid_url())
     old_values = {name: value for name, value in before.items() if value != texts[name]}
     if not old_values and command.quorum is None:
         raise CommandError(Text("This changes nothing. Write the new question."))
-    has_votes = vote_invalidation.is_answered(tx, poll)
+    has_votes = vote_invalidation.has_responses(tx, poll)
     if has_votes and command.quorum is not None:
         raise invalid_argument("quorum", Text("People have voted already. The rules stay as they are."))
-    rules = get_rules(poll) if command.quorum is None else _with_quorum(poll, command.quorum)
+    rules = get_rules(poll) if command.quorum is None else _raise_quorum(poll, command.quorum)
     if not old_values:
-        require_change(get_rules(poll), rules, join_sentences(*participation(rules, get_roll(poll))))
+        require_change(get_rules(poll), rules, join_sentences(*describe_quorum(rules, get_roll(poll))))
     keeps_votes = command.spelling and bool(old_values) and has_votes
-    words = _corrected_words(tx, poll, texts) if keeps_votes else ()
+    words = _list_corrected_words(tx, poll, texts) if keeps_votes else ()
     if poll.state == PollStatus.OPEN:
-        leave_time(tx, ctx.now, poll)
+        require_time_to_read(tx, ctx.now, poll)
     translations = poll.translations if keeps_votes or old_values.keys() <= {"link"} else ""
     edited = poll.model_copy(
         update={**texts, "translations": translations, "rules": json.dumps(rules.to_json())}
@@ -160,95 +175,106 @@ def _edit(ctx: CommandContext[UnitOfWork], command: Amend, more: Mapping[str, Au
     is_new_question = not keeps_votes and poll.state == PollStatus.OPEN
     if is_new_question:  # The reduced quorum applies only to a text that people had time to read.
         rules = apply_quorum(tx, edited, poll.opens_at, poll.closes_at, ctx.now)
-    effect = vote_invalidation.effect_of(
+    effect = vote_invalidation.compute_edit_effect(
         ctx,
         edited,
-        text_versions.EVERYBODY if old_values and not keeps_votes else None,
-        tells_all=keeps_votes,
+        text_versions.ALL_LANGUAGES if old_values and not keeps_votes else None,
+        notifies_all=keeps_votes,
     )
-    facts: dict[str, AuditValue] = {**texts, "options": [*texts["options"]], **more}
+    facts: dict[str, AuditValue] = {**texts, "options": [*texts["options"]], **extra_facts}
     if rules != get_rules(poll):
         facts["rules"] = rules.to_json()
     if translations != poll.translations:
         facts["translations"] = {}
-    row = polls.get_row(tx, poll.id)
+    row = polls.get_poll_row(tx, poll.id)
     row.sqlmodel_update(texts)
     row.translations, row.rules = translations, json.dumps(rules.to_json())
     if keeps_votes:
         row.corrected_at = ctx.now
     elif is_new_question:
         row.edited_at = ctx.now
-    if keeps_votes and poll.part_of is not None:
-        polls.get_row(tx, poll.part_of).corrected_at = ctx.now
-    still_counted = len(effect.affected) - effect.asked_again
-    edit = Edit(was=old_values, words=words, part=poll.part, returns=still_counted > 0 and not keeps_votes)
-    kind = ChangeKind.CORRECTED if keeps_votes else ChangeKind.AMENDED
-    vote_invalidation.save(ctx, poll, effect, kind, edit, facts, command.reason)
-    summary: LazyText = verbatim(texts["question"])
+    if keeps_votes and poll.parent_id is not None:
+        polls.get_poll_row(tx, poll.parent_id).corrected_at = ctx.now
+    still_counted = len(effect.affected) - effect.invalidated_count
+    edit = PollEdit(
+        was=old_values, words=words, part=poll.item_number, returns=still_counted > 0 and not keeps_votes
+    )
+    kind = PollChangeKind.CORRECTED if keeps_votes else PollChangeKind.AMENDED
+    vote_invalidation.record_edit(ctx, poll, effect, kind, edit, facts, command.reason)
+    summary: LazyText = verbatim_text(texts["question"])
     if command.quorum is not None:
-        summary = join_sentences(*participation(rules, get_roll(poll)))
-    notices = confirmations.after_edit(poll, effect.asked_again, still_counted, kept=keeps_votes)
-    removed = views.removed(poll) if translations != poll.translations else ()
+        summary = join_sentences(*describe_quorum(rules, get_roll(poll)))
+    notices = confirmations.render_edit_effect(
+        poll, effect.invalidated_count, still_counted, were_kept=keeps_votes
+    )
+    removed = views.render_translations_cleared(poll) if translations != poll.translations else ()
     return Reply(
-        (confirmations.amended(summary), *notices, *removed, *still_comes(tx, poll, was_edited=True))
+        (
+            confirmations.render_poll_edited(summary),
+            *notices,
+            *removed,
+            *render_next_round_notice(tx, poll, was_edited=True),
+        )
     )
 
 
-def _texts_of(poll: Poll) -> dict[str, Any]:
-    return {"question": poll.question, **Asked.of(poll), "options": poll.options}
+def _get_texts(poll: Poll) -> dict[str, Any]:
+    return {"question": poll.question, **ExtraPollTexts.extract(poll), "options": poll.options}
 
 
-def _with_quorum(poll: Poll, quorum: Fraction | int | Threshold) -> PollRules:
+def _raise_quorum(poll: Poll, quorum: Fraction | int | Threshold) -> PollRules:
     """Return a poll's rules with the given quorum, unless the current one is higher."""
-    if poll.part_of is not None:
-        parent_code = Code(short_id("P", poll.number))
+    if poll.parent_id is not None:
+        parent_code = Code(format_short_id("P", poll.number))
         raise invalid_argument(
             "quorum", Text("All parts have the same rules. Use {whole}.", whole=parent_code)
         )
     errors: list[FieldError] = []
-    share = share_of(quorum, roll_total(get_roll(poll)).available, errors)
+    share = convert_quorum_to_share(quorum, sum_roll(get_roll(poll)).available, errors)
     if errors:
         raise CommandError(errors[0].text, ErrorCode.MALFORMED, tuple(errors))
     old = get_rules(poll)
     return replace(old, quorum=max(share or old.quorum, old.quorum))
 
 
-def _corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) -> list[tuple[str, str]]:
+def _list_corrected_words(tx: UnitOfWork, poll: Poll, texts: Mapping[str, Any]) -> list[tuple[str, str]]:
     """List the old and new form of each corrected word.
 
     Raises:
         CommandError: More than the spelling changes, in this edit or together with earlier corrections.
     """
-    earlier = _texts_of(poll)
-    corrections_by_version = [_corrections(earlier, texts)]
+    earlier = _get_texts(poll)
+    corrections_by_version = [_find_corrections(earlier, texts)]
     for change in reversed(polls.list_changes(tx, poll.id)):
-        edit = Edit.from_json(change.edit)
-        if edit.part == poll.part and change.kind == ChangeKind.AMENDED:
+        edit = PollEdit.from_json(change.edit)
+        if edit.part == poll.item_number and change.kind == PollChangeKind.AMENDED:
             break
-        if edit.part == poll.part and change.kind == ChangeKind.CORRECTED:
+        if edit.part == poll.item_number and change.kind == PollChangeKind.CORRECTED:
             earlier |= edit.was
-            corrections_by_version.append(_corrections(earlier, texts))
+            corrections_by_version.append(_find_corrections(earlier, texts))
     if (
         corrections_by_version[0] is None
         or None in corrections_by_version
-        or len(corrections_by_version[0]) > MOST_CORRECTED
+        or len(corrections_by_version[0]) > MAX_CORRECTED_WORDS
     ):
         text = Text("This changes more than the spelling. Save it, and ask everybody again?")
         raise invalid_argument("spelling", text, (Text("Save and ask again"), "no"))
     return corrections_by_version[0]
 
 
-def _corrections(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[tuple[str, str]] | None:
-    question, text = (corrections(before[name], after[name]) for name in ("question", "text"))
-    options = corrected_answers(before["options"], after["options"])
+def _find_corrections(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[tuple[str, str]] | None:
+    question, text = (find_spelling_corrections(before[name], after[name]) for name in ("question", "text"))
+    options = find_option_corrections(before["options"], after["options"])
     if question is None or text is None or options is None or before["link"] != after["link"]:
         return None
     return [*dict.fromkeys((*question, *options, *text))]
 
 
-def _new_answers(ctx: CommandContext[UnitOfWork], poll: Poll, typed: tuple[str, ...]) -> tuple[str, ...]:
+def _validate_new_options(
+    ctx: CommandContext[UnitOfWork], poll: Poll, requested: tuple[str, ...]
+) -> tuple[str, ...]:
     """Return the options that the poll has after the edit, or raise `CommandError` if they are invalid."""
-    if not typed:
+    if not requested:
         return poll.options
     if not poll.options:
         raise invalid_argument(
@@ -257,8 +283,8 @@ def _new_answers(ctx: CommandContext[UnitOfWork], poll: Poll, typed: tuple[str, 
         )
     errors: list[FieldError] = []
     method = VotingMethod(poll.method)
-    options = stored_answers(ctx, method, typed, ctx.now, errors)
-    errors += wrong_options(method, options)
+    options = prepare_options(ctx, method, requested, ctx.now, errors)
+    errors += check_poll_options(method, options)
     if len(options) <= (seats := get_rules(poll).places):
         errors.append(
             FieldError("options", Text("To elect {seats}, write more answers than that.", seats=seats))
@@ -268,19 +294,19 @@ def _new_answers(ctx: CommandContext[UnitOfWork], poll: Poll, typed: tuple[str, 
     return options
 
 
-def _is_a_date(poll: Poll, typed: str) -> CommandError:
+def _date_as_question_error(poll: Poll, raw: str) -> CommandError:
     """Return the error for `edit "10 dec 9:00"`, where the user probably meant to extend the poll."""
-    extend_button = make_poll_button(poll, Text("More time"), "poll extend", until=typed, window="yes")
-    edit_button = make_poll_button(poll, Text("Edit question"), "poll amend", question=typed, window="yes")
-    text = Text("“{date}” is a date. What do you want to change?", date=typed)
+    extend_button = make_poll_button(poll, Text("More time"), "poll extend", until=raw, window="yes")
+    edit_button = make_poll_button(poll, Text("Edit question"), "poll amend", question=raw, window="yes")
+    text = Text("“{date}” is a date. What do you want to change?", date=raw)
     return CommandError(text, ErrorCode.INCOMPLETE, buttons=(extend_button, edit_button))
 
 
-def _amended(typed: str, before: str) -> str:
-    return "" if typed == NOTHING else typed or before
+def _resolve_edited_text(raw: str, before: str) -> str:
+    return "" if raw == CLEAR_VALUE else raw or before
 
 
-def leave_time(tx: UnitOfWork, at: datetime, poll: Poll) -> None:
+def require_time_to_read(tx: UnitOfWork, edited_at: datetime, poll: Poll) -> None:
     """Check that voters would have enough time to read an edit before the deadline.
 
     Args:
@@ -291,7 +317,7 @@ def leave_time(tx: UnitOfWork, at: datetime, poll: Poll) -> None:
     Raises:
         CommandError: The deadline is too close. The error offers an extension if one is possible.
     """
-    if poll.closes_at - at < time_to_read(tx, poll):
+    if poll.closes_at - edited_at < get_time_to_read(tx, poll):
         parent = polls.get_parent_poll(tx, poll)
         buttons = () if parent.extended else (make_poll_button(parent, Text("More time"), "poll extend"),)
         raise CommandError(
@@ -303,8 +329,8 @@ def leave_time(tx: UnitOfWork, at: datetime, poll: Poll) -> None:
         )
 
 
-def keep_open_for_edit(
-    ctx: CommandContext[UnitOfWork], part: Poll, at: datetime, reason: str
+def extend_for_edit(
+    ctx: CommandContext[UnitOfWork], item: Poll, edited_at: datetime, reason: str
 ) -> datetime | None:
     """Move the deadline of an item's parent if voters would have too little time to read an edit.
 
@@ -320,16 +346,16 @@ def keep_open_for_edit(
     Raises:
         CommandError: The charter fixes the deadline, or the poll would be open for too long.
     """
-    tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, part)
-    if parent.closes_at - at >= time_to_read(tx, parent):
+    tx, parent = ctx.tx, polls.get_parent_poll(ctx.tx, item)
+    if parent.closes_at - edited_at >= get_time_to_read(tx, parent):
         return None
-    policy, at = terms_of(tx, parent), at + _SPARE
-    until = at + (
-        at - parent.opens_at
-        if get_rules(parent).assents
+    policy, edited_at = get_poll_policy(tx, parent), edited_at + _JOB_DELAY_MARGIN
+    until = edited_at + (
+        edited_at - parent.opens_at
+        if get_rules(parent).silence_is_assent
         else max(TIME_TO_READ, policy.minimum or TIME_TO_READ)
     )
-    if policy.fixed_close or until - parent.opens_at > LONGEST:
+    if policy.fixed_close or until - parent.opens_at > MAX_POLL_DURATION:
         raise CommandError(
             Text(
                 "This poll closes {closes}. That is too soon for a new question.",
@@ -337,26 +363,34 @@ def keep_open_for_edit(
             )
         )
     until = until.replace(second=0, microsecond=0)
-    facts = stay_open(ctx, parent, until)
+    facts = move_deadline(ctx, parent, until)
     log_poll_event(
-        ctx, parent, "poll.extended", ctx.membership.number, facts, reason=reason, change=ChangeKind.EXTENDED
+        ctx,
+        parent,
+        "poll.extended",
+        ctx.membership.number,
+        facts,
+        reason=reason,
+        change=PollChangeKind.EXTENDED,
     )
     tx.write_deferred()  # Synchronise the items with the new deadline now.
     return until
 
 
-def extend(ctx: CommandContext[UnitOfWork], command: Extend) -> Reply:
+def extend_poll(ctx: CommandContext[UnitOfWork], command: ExtendPoll) -> Reply:
     """Move a poll's deadline to a later time, which is possible once."""
     poll, until = command.poll, command.until
-    may_extend(ctx, poll)
+    require_can_extend(ctx, poll)
     if until <= poll.closes_at:
         deadline = RelativeTime(poll.closes_at)
         raise invalid_argument(
             "until", Text("This poll closes {closes}. Choose a later time.", closes=deadline)
         )
-    if until - poll.opens_at > LONGEST:
-        raise invalid_argument("until", Text("A poll is open for {most} days at most.", most=LONGEST.days))
-    facts = stay_open(ctx, poll, until, extended=True)
+    if until - poll.opens_at > MAX_POLL_DURATION:
+        raise invalid_argument(
+            "until", Text("A poll is open for {most} days at most.", most=MAX_POLL_DURATION.days)
+        )
+    facts = move_deadline(ctx, poll, until, extended=True)
     seq = log_poll_event(
         ctx,
         poll,
@@ -364,62 +398,65 @@ def extend(ctx: CommandContext[UnitOfWork], command: Extend) -> Reply:
         ctx.membership.number,
         facts,
         reason=command.reason,
-        change=ChangeKind.EXTENDED,
+        change=PollChangeKind.EXTENDED,
     )
     change_notices.add_change_notice(
-        ctx, seq, poll.question, notifications.list_person_ids(ctx.tx, poll.group_id, [poll.opener])
+        ctx, seq, poll.question, notifications.list_person_ids(ctx.tx, poll.group_id, [poll.proposer])
     )
     undo = make_undo_buttons(
-        ctx, Extend, poll=poll.key, closes=poll.closes_at, until=until, seq=seq, digest=poll.digest
+        ctx, ExtendPoll, poll=poll.key, closes=poll.closes_at, until=until, seq=seq, digest=poll.digest
     )
-    return Reply((*confirmations.extended(poll, until, command.reason), ButtonRow(undo)))
+    return Reply((*confirmations.render_poll_extended(poll, until, command.reason), ButtonRow(undo)))
 
 
-def close_as_before(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> Reply:
+def undo_extension(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo an extension while the original deadline has not passed. The poll can then be extended again.
 
     Nothing that only the later deadline allowed may remain. A reduced quorum is raised again, and a later
     edit, cancellation or late objection prevents the undo.
     """
-    tx, closes_at = ctx.tx, datetime.fromisoformat(before["closes"])
-    poll = polls.find_in_any_group(tx, before["poll"])
+    tx, closes_at = ctx.tx, datetime.fromisoformat(undo_data["closes"])
+    poll = polls.find_in_any_group(tx, undo_data["poll"])
     if (
         poll is None
         or poll.state != PollStatus.OPEN
-        or poll.closes_at != datetime.fromisoformat(before["until"])
+        or poll.closes_at != datetime.fromisoformat(undo_data["until"])
     ):
         raise undo_conflict_error()
     affected = (poll, *polls.list_items(tx, poll.id))
-    if poll.digest != before["digest"] or any(
-        change.seq > before["seq"]
+    if poll.digest != undo_data["digest"] or any(
+        change.seq > undo_data["seq"]
         for affected_poll in affected
         for change in polls.list_changes(tx, affected_poll.id)
     ):
         raise undo_conflict_error()
-    recounted = audit.latest_of_kind(tx, poll.group_id, poll.short, "poll.recounted")
+    recounted = audit.find_latest_of_kind(tx, poll.group_id, poll.short_id, "poll.recounted")
     # After a recount, the remaining voters need time to reconsider.
-    if recounted is not None and recounted.seq > before["seq"]:
+    if recounted is not None and recounted.seq > undo_data["seq"]:
         raise undo_conflict_error()
     if closes_at <= ctx.now:
         raise undo_expired_error(Text("It would be closed by now."))
-    if any(objection.raised_at > closes_at - LATE for objection in objections.list_for_poll(tx, poll.id)):
+    if any(
+        objection.raised_at > closes_at - LATE_OBJECTION_PERIOD
+        for objection in objections.list_for_poll(tx, poll.id)
+    ):
         raise undo_expired_error(Text("An objection needs time for its answer."))
-    facts = stay_open(ctx, poll.model_copy(update={"extended": False}), closes_at)
+    facts = move_deadline(ctx, poll.model_copy(update={"extended": False}), closes_at)
     for affected_poll in affected:
         if affected_poll.ended_at is None and (affected_poll is poll or affected_poll.edited_at is not None):
             rules = apply_quorum(
-                tx, affected_poll, affected_poll.opens_at, closes_at, asked_at(affected_poll)
+                tx, affected_poll, affected_poll.opens_at, closes_at, get_asked_at(affected_poll)
             )
             if rules.turnout > get_rules(affected_poll).turnout:
-                polls.get_row(tx, affected_poll.id).rules = json.dumps(rules.to_json())
+                polls.get_poll_row(tx, affected_poll.id).rules = json.dumps(rules.to_json())
                 facts = {**facts, "rules": rules.to_json()} if affected_poll is poll else facts
-    polls.forget_change(tx, poll.id, before["seq"])
+    polls.delete_change(tx, poll.id, undo_data["seq"])
     log_poll_event(ctx, poll, "poll.as-before", ctx.membership.number, facts)
-    change_notices.retract_change_notice(tx, poll.group_id, before["seq"], ctx.now)
-    return Reply.of(Text("This poll closes {closes}.", closes=RelativeTime(closes_at)))
+    change_notices.retract_change_notice(tx, poll.group_id, undo_data["seq"], ctx.now)
+    return Reply.from_text(Text("This poll closes {closes}.", closes=RelativeTime(closes_at)))
 
 
-def put_off(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def postpone_for_objection(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Postpone a poll's deadline, once, so that a late objection can get a response.
 
     Nothing happens if the deadline is not close, the charter fixes it, or the vote is about an office.
@@ -428,18 +465,22 @@ def put_off(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         ctx: The objector's context.
         poll: The poll or item that was objected to.
     """
-    if poll.part_of is not None:
+    if poll.parent_id is not None:
         poll = polls.get_parent_poll(ctx.tx, poll)
-    if poll.people or poll.closes_at - ctx.now >= LATE or terms_of(ctx.tx, poll).fixed_close:
+    if (
+        poll.participant_numbers
+        or poll.closes_at - ctx.now >= LATE_OBJECTION_PERIOD
+        or get_poll_policy(ctx.tx, poll).fixed_close
+    ):
         return
-    if any(change.kind == ChangeKind.PUT_OFF for change in polls.list_changes(ctx.tx, poll.id)):
+    if any(change.kind == PollChangeKind.POSTPONED for change in polls.list_changes(ctx.tx, poll.id)):
         return
-    until = ctx.now.replace(second=0, microsecond=0) + TIME_TO_ANSWER
-    facts = stay_open(ctx, poll, until)
-    log_poll_event(ctx, poll, "poll.put-off", None, facts, change=ChangeKind.PUT_OFF)
+    until = ctx.now.replace(second=0, microsecond=0) + TIME_TO_RESPOND
+    facts = move_deadline(ctx, poll, until)
+    log_poll_event(ctx, poll, "poll.put-off", None, facts, change=PollChangeKind.POSTPONED)
 
 
-def stay_open(
+def move_deadline(
     ctx: CommandContext[UnitOfWork], poll: Poll, until: datetime, *, extended: bool = False
 ) -> Mapping[str, AuditValue]:
     """Set a poll's deadline, reschedule its jobs, and return the facts for the audit entry.
@@ -447,13 +488,13 @@ def stay_open(
     `extended` marks it as the one extension that a manager may request.
     """
     old_rules = get_rules(poll)
-    rules = with_time(ctx.tx, poll, old_rules, asked_at(poll), until)
+    rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_asked_at(poll), until)
     rules_json = json.dumps(rules.to_json())
-    row = polls.get_row(ctx.tx, poll.id)
+    row = polls.get_poll_row(ctx.tx, poll.id)
     row.closes_at, row.extended, row.rules = until, extended or poll.extended, rules_json
-    cancel_closing_timers(ctx.tx, poll)
-    add_closing_timers(ctx, poll, until)
-    return_places(ctx, poll.group_id)  # An absent member may be back before the new deadline.
+    cancel_closing_jobs(ctx.tx, poll)
+    schedule_closing_jobs(ctx, poll, until)
+    restore_replaced_members(ctx, poll.group_id)  # An absent member may be back before the new deadline.
     facts: dict[str, AuditValue] = {
         "from": audit_chain.format_timestamp(poll.closes_at),
         "closes": audit_chain.format_timestamp(until),

@@ -8,37 +8,42 @@ from __future__ import annotations
 from types import MappingProxyType
 
 from bot.i18n import LazyText
-from bot.models.charters import Ruled, load_charter
-from commands.polls.handlers.opening.charter_limits import lacks, terms_of
-from commands.polls.handlers.voting.quorum import needed_in
+from bot.models.charters import RuleValues, load_charter
+from commands.polls.handlers.opening.charter_limits import get_poll_policy, list_unsupported_rules
+from commands.polls.handlers.voting.quorum import compute_group_quorum
 from commands.polls.rules import strictness
-from commands.polls.rules.methods import Secrecy, VotingMethod
+from commands.polls.rules.methods import SecrecyPolicy, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
-from commands.polls.rules.quorum import Needed
+from commands.polls.rules.quorum import DecisionQuorum
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.views import labels
-from commands.polls.views.decision_rule import abstaining, threshold_words, turnout_words, what_decides
+from commands.polls.views.decision_rule import (
+    describe_abstentions,
+    describe_decision_rule,
+    format_quorum_rule,
+    format_threshold_phrase,
+)
 from storage.charters import charters
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 __all__ = [
-    "Needed",
+    "DecisionQuorum",
     "can_be_secret",
-    "canonical",
-    "explain",
-    "lacks",
-    "loosened",
-    "method_text",
-    "needed_in",
-    "source_of",
-    "terms_of",
-    "threshold_text",
-    "turnout_words",
+    "compute_group_quorum",
+    "explain_rules",
+    "format_charter_threshold",
+    "format_method",
+    "format_quorum_rule",
+    "get_poll_policy",
+    "get_rule_source",
+    "list_loosened_rules",
+    "list_unsupported_rules",
+    "normalize_rules",
 ]
 
 
-def source_of(tx: UnitOfWork, poll: Poll, term: str) -> str:
+def get_rule_source(tx: UnitOfWork, poll: Poll, rule_name: str) -> str:
     """Return the source that a poll's charter gives for a rule.
 
     Args:
@@ -49,37 +54,37 @@ def source_of(tx: UnitOfWork, poll: Poll, term: str) -> str:
     Returns:
         A citation such as "RFC 2026 section 6.5.4", or "" if the charter gives none.
     """
-    poll_charter = charters.of_poll(tx, poll.id)
-    return load_charter(poll_charter.rules).source(term, poll_charter.kind)
+    poll_charter = charters.get_poll_charter(tx, poll.id)
+    return load_charter(poll_charter.rules).get_source(rule_name, poll_charter.kind)
 
 
-def canonical(ruled: Ruled) -> Ruled:
+def normalize_rules(rule_values: RuleValues) -> RuleValues:
     """Return rules in the canonical form in which polls store them, as a read-only mapping."""
-    return MappingProxyType(PollRules.from_json(ruled).to_json())
+    return MappingProxyType(PollRules.from_json(rule_values).to_json())
 
 
-def loosened(rules: Ruled, than: Ruled) -> tuple[str, ...]:
+def list_loosened_rules(rules: RuleValues, baseline: RuleValues) -> tuple[str, ...]:
     """List the names of the rules that are weaker than in `baseline`."""
-    return strictness.loosened(PollRules.from_json(rules), PollRules.from_json(than))
+    return strictness.list_weaker_rules(PollRules.from_json(rules), PollRules.from_json(baseline))
 
 
-def can_be_secret(ruled: Ruled) -> bool:
+def can_be_secret(rule_values: RuleValues) -> bool:
     """Return whether a poll under these rules can be held by secret ballot."""
-    rules = PollRules.from_json(ruled)
-    return rules.method.traits.secrecy is not Secrecy.NEVER and not rules.cap
+    rules = PollRules.from_json(rule_values)
+    return rules.method.traits.secrecy is not SecrecyPolicy.NEVER and not rules.cap
 
 
-def explain(ruled: Ruled) -> LazyText:
+def explain_rules(rule_values: RuleValues) -> LazyText:
     """Describe what a poll under these rules needs in order to pass, apart from a quorum."""
-    rules = PollRules.from_json(ruled)
-    return labels.join_sentences(*what_decides(rules), *abstaining(rules))
+    rules = PollRules.from_json(rule_values)
+    return labels.join_sentences(*describe_decision_rule(rules), *describe_abstentions(rules))
 
 
-def method_text(method: str) -> LazyText:
+def format_method(method: str) -> LazyText:
     """Return the display name of a voting method that a charter names."""
-    return labels.METHODS[VotingMethod(method)]
+    return labels.METHOD_LABELS[VotingMethod(method)]
 
 
-def threshold_text(threshold: str) -> LazyText:
+def format_charter_threshold(threshold: str) -> LazyText:
     """Put a threshold from a charter into words, such as "a majority"."""
-    return threshold_words(Threshold.parse(threshold))
+    return format_threshold_phrase(Threshold.parse(threshold))

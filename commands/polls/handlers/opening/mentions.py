@@ -16,44 +16,48 @@ from storage.polls import polls
 from storage.polls.polls import PollBase
 from storage.session import UnitOfWork
 
-MENTION = "mention"
+MENTION_PARAM = "mention"
 
 
-def must_be_allowed(ctx: CommandContext[UnitOfWork]) -> None:
+def require_can_mention(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller is a facilitator, the group has voting roles, and none was mentioned for a day."""
-    if ctx.membership.acts_as.rank < Role.FACILITATOR.rank:
-        raise invalid_argument(MENTION, Text("Only facilitators can mention everyone."))
-    if not role_mappings.voting(ctx.tx, ctx.group.id):
-        raise invalid_argument(MENTION, Text("Nobody votes by a role here. So there is nobody to mention."))
-    if polls.mentioned(ctx.tx, ctx.group.id, ctx.now - DAY) is not None:
-        raise invalid_argument(MENTION, Text("You can mention everyone once a day. Post it without that."))
+    if ctx.membership.effective_role.rank < Role.FACILITATOR.rank:
+        raise invalid_argument(MENTION_PARAM, Text("Only facilitators can mention everyone."))
+    if not role_mappings.list_voting_role_names(ctx.tx, ctx.group.id):
+        raise invalid_argument(
+            MENTION_PARAM, Text("Nobody votes by a role here. So there is nobody to mention.")
+        )
+    if polls.find_mentioning_poll_id(ctx.tx, ctx.group.id, ctx.now - DAY) is not None:
+        raise invalid_argument(
+            MENTION_PARAM, Text("You can mention everyone once a day. Post it without that.")
+        )
 
 
-def offered(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
+def hide_unusable_mention(ctx: CommandContext[UnitOfWork], form: Form) -> Form:
     """Remove the mention checkbox from a form if mentioning is not allowed or would notify nobody."""
     try:
-        must_be_allowed(ctx)
-        if ctx.request.known.rings_roles:
+        require_can_mention(ctx)
+        if ctx.request.platform_info.can_notify_roles:
             return form
     except CommandError:
         pass
     return form.map_fields(
         lambda field: (
-            replace(field, choices=tuple(choice for choice in field.choices if choice.value != MENTION))
-            if field.input is FieldType.TICKS
+            replace(field, choices=tuple(choice for choice in field.choices if choice.value != MENTION_PARAM))
+            if field.field_type is FieldType.CHECKBOXES
             else field
         )
     )
 
 
-def roles(tx: UnitOfWork, poll: PollBase, address: str) -> tuple[str, ...]:
+def list_mentioned_roles(tx: UnitOfWork, poll: PollBase, address: str) -> tuple[str, ...]:
     """List the platform roles that a poll's card mentions in a channel."""
-    if not poll.mentions:
+    if not poll.mentions_roles:
         return ()
     channel = ChannelRef.parse(address)
-    workspace = str(ChannelRef(channel.platform, channel.space, ""))
+    workspace = str(ChannelRef(channel.platform, channel.workspace, ""))
     return tuple(
-        mapping.mark
+        mapping.platform_role_id
         for mapping in role_mappings.list_for_group(tx, poll.group_id)
-        if mapping.votes and mapping.space == workspace
+        if mapping.gives_vote and mapping.workspace == workspace
     )

@@ -15,82 +15,88 @@ from bot.i18n import Code, Text
 from bot.models.arguments import join_list
 from bot.models.charter_values import parse_ratio
 from bot.parse.lists import parse_list
-from commands.polls.commands import Open
-from commands.polls.handlers.opening.charter_limits import Bounds
-from commands.polls.rules.houses import read_ways
+from commands.polls.commands import OpenPoll
+from commands.polls.handlers.opening.charter_limits import CharterLimits
+from commands.polls.rules.houses import parse_house_thresholds
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import (
-    FILL_SEVERAL,
-    LEAST_SECRET,
+    MIN_SECRET_VOTES,
+    MULTI_SEAT_METHODS,
     PollRules,
     RollSize,
     TallyMethod,
-    roll_total,
+    sum_roll,
 )
 from commands.polls.rules.results import PollResult
-from commands.polls.rules.scores import is_mark
-from commands.polls.rules.thresholds import BadFraction, Threshold
-from commands.polls.rules.time_slots import Answer, is_day, moment, stamp_of, suggest
-from commands.polls.tally.debian import quorum_of
+from commands.polls.rules.scores import is_rating
+from commands.polls.rules.thresholds import InvalidFractionError, Threshold
+from commands.polls.rules.time_slots import (
+    AvailabilityResponse,
+    format_slot,
+    is_all_day_slot,
+    parse_slot,
+    suggest_meeting_time,
+)
+from commands.polls.tally.debian import calculate_debian_quorum
 from storage.members import people
 from storage.polls import ballots
 from storage.polls.polls import PollBase
 from storage.session import UnitOfWork
 
-_MOST_OF_A_DAY = timedelta(hours=22)
+_ALL_DAY_THRESHOLD = timedelta(hours=22)
 
 
-def rules_of_method(
-    bounds: Bounds, method: VotingMethod, command: Open, faults: list[FieldError]
+def parse_method_rules(
+    limits: CharterLimits, method: VotingMethod, command: OpenPoll, errors: list[FieldError]
 ) -> dict[str, Any]:
     """Return the requested `PollRules` fields that only this method takes. Invalid ones add to `errors`."""
     if method is not VotingMethod.RANKED and (command.rule or command.seats):
         text = Text("This is for {methods} only. Leave it out.", methods=Code("method:ranked"))
-        faults.append(FieldError("rule" if command.rule else "seats", text))
+        errors.append(FieldError("rule" if command.rule else "seats", text))
         return {}
     requested: dict[str, Any] = {}
     if method is VotingMethod.RANKED and _is_ratio(command.threshold):
-        if (command.rule or bounds.terms.counting) == TallyMethod.DEBIAN:
+        if (command.rule or limits.policy.counting) == TallyMethod.DEBIAN:
             requested["ratio"] = parse_ratio(command.threshold)
         else:
             rule = Code(f"rule:{TallyMethod.DEBIAN.value}")
             text = Text(
                 "A ratio compares with the last answer. Add {rule}, or leave the ratio out.", rule=rule
             )
-            faults.append(FieldError("threshold", text))
+            errors.append(FieldError("threshold", text))
     elif method is VotingMethod.HOUSES and command.threshold and not _is_ratio(command.threshold):
-        requested["houses"] = read_ways(command.threshold)
+        requested["houses"] = parse_house_thresholds(command.threshold)
     else:
-        faults += _wrong_threshold(method, "threshold", command.threshold)
-    faults += _wrong_threshold(method, "group_threshold", command.group_threshold)
+        errors += _check_threshold(method, "threshold", command.threshold)
+    errors += _check_threshold(method, "group_threshold", command.group_threshold)
     if command.rule:
         requested["counting"] = command.rule
     if command.seats > 1:
         requested["places"] = command.seats
-        if problem := _wrong_places(command):
-            faults.append(FieldError("seats", problem))
+        if problem := _find_seats_error(command):
+            errors.append(FieldError("seats", problem))
             return {}
     return requested
 
 
-def _is_ratio(typed: str) -> bool:
+def _is_ratio(raw: str) -> bool:
     try:
-        parse_ratio(typed)
+        parse_ratio(raw)
     except ValueError:
         return False
     return True
 
 
-def _wrong_threshold(method: VotingMethod, name: str, typed: str) -> Iterator[FieldError]:
-    if not typed:
+def _check_threshold(method: VotingMethod, name: str, raw: str) -> Iterator[FieldError]:
+    if not raw:
         return
-    if not method.takes_threshold and not (method is VotingMethod.HOUSES and name == "threshold"):
+    if not method.supports_threshold and not (method is VotingMethod.HOUSES and name == "threshold"):
         text = Text("A poll by {method} cannot ask for a share. Leave it out.", method=Code(method.value))
         yield FieldError(name, text)
         return
     try:
-        Threshold.parse(typed)
-    except BadFraction:
+        Threshold.parse(raw)
+    except InvalidFractionError:
         text = Text(
             "Write one fraction, such as {example}. Houses need {houses}, and ratios {ranked}.",
             houses=Code("method:houses"),
@@ -100,8 +106,8 @@ def _wrong_threshold(method: VotingMethod, name: str, typed: str) -> Iterator[Fi
         yield FieldError(name, text)
 
 
-def _wrong_places(command: Open) -> Text | None:
-    if command.rule not in FILL_SEVERAL:
+def _find_seats_error(command: OpenPoll) -> Text | None:
+    if command.rule not in MULTI_SEAT_METHODS:
         rule = Code(f"rule:{TallyMethod.SCOTTISH_STV.value}")
         return Text("This rule elects one. Add {rule}, or leave out the number.", rule=rule)
     if command.seats >= len(command.options):
@@ -109,16 +115,16 @@ def _wrong_places(command: Open) -> Text | None:
     return None
 
 
-def check_reach(rules: PollRules, roll: Sequence[RollSize]) -> None:
+def require_attainable_rules(rules: PollRules, roll: Sequence[RollSize]) -> None:
     """Check that a roll has as many voters and stakeholder groups as the rules need."""
-    voters, add_command = roll_total(roll).seats, Code("/member add")
+    voters, add_command = sum_roll(roll).seats, Code("/member add")
     groups = sum(1 for size in roll if size.stakeholder and size.seats)
     if rules.method is VotingMethod.HOUSES and groups < 2:
         text = Text(
             "Each stakeholder group is a house, and two are needed. Ask people to join: {join}",
             join=Code("/member join"),
         )
-    elif rules.counting is TallyMethod.DEBIAN and (quorum := quorum_of(voters)) > voters:
+    elif rules.counting is TallyMethod.DEBIAN and (quorum := calculate_debian_quorum(voters)) > voters:
         text = Text(
             "Debian's rule needs {quorum} people, and {n} can vote. Choose another rule, or"
             " add members: {add}",
@@ -126,7 +132,7 @@ def check_reach(rules: PollRules, roll: Sequence[RollSize]) -> None:
             quorum=quorum,
             add=add_command,
         )
-    elif rules.secret and voters < LEAST_SECRET:
+    elif rules.secret and voters < MIN_SECRET_VOTES:
         text = Text("A secret vote needs others to hide among, and only one person can vote here yet.")
     elif rules.least > voters:
         text = Text(
@@ -140,8 +146,8 @@ def check_reach(rules: PollRules, roll: Sequence[RollSize]) -> None:
     raise CommandError(text)
 
 
-def moments(
-    ctx: CommandContext[UnitOfWork], options: Sequence[str], opens_at: datetime, faults: list[FieldError]
+def parse_time_options(
+    ctx: CommandContext[UnitOfWork], options: Sequence[str], opens_at: datetime, errors: list[FieldError]
 ) -> tuple[str, ...]:
     """Parse the options of an availability poll, in the proposer's time zone, into sorted time slots.
 
@@ -150,7 +156,7 @@ def moments(
     slots: set[str] = set()
     for raw in options:
         try:
-            slot = _stamp(ctx, raw, ctx.now)
+            slot = _parse_time_option(ctx, raw, ctx.now)
         except (AmbiguousDateError, DateParseError):
             example = Code(Text('options:"3 march 14:00 | 4 march 09:00"'))
             text = Text(
@@ -158,83 +164,87 @@ def moments(
             )
         else:
             slots.add(slot)
-            if moment(slot) > opens_at:
+            if parse_slot(slot) > opens_at:
                 continue
             text = Text(
-                "{moment} has passed before the poll opens. Choose a later time.", moment=moment(slot)
+                "{moment} has passed before the poll opens. Choose a later time.", moment=parse_slot(slot)
             )
-            if is_day(slot):
+            if is_all_day_slot(slot):
                 text = Text("“{typed}” is too soon for a poll. Choose a later day.", typed=raw)
-        faults.append(FieldError("options", text))
+        errors.append(FieldError("options", text))
         return ()
     return tuple(sorted(slots))
 
 
-def times_as_numbers(ctx: CommandContext[UnitOfWork], options: Sequence[str], typed: str) -> str:
+def replace_times_with_numbers(ctx: CommandContext[UnitOfWork], options: Sequence[str], raw: str) -> str:
     """Replace the dates in an availability vote, such as `thu 3 dec 14:00, friday maybe`, with option numbers.
 
     A day stands for all of its options. If any entry is not a date of the poll, the text is returned unchanged.
     """
     choices: list[str] = []
-    for entry in parse_list(typed):
+    for entry in parse_list(raw):
         date, _, rating = entry.rpartition(" ")
-        has_rating = is_mark(VotingMethod.AVAILABILITY, rating)
-        numbers = [] if entry.isdecimal() else _options_at(ctx, options, date if has_rating else entry)
+        has_rating = is_rating(VotingMethod.AVAILABILITY, rating)
+        numbers = (
+            [] if entry.isdecimal() else _match_time_options(ctx, options, date if has_rating else entry)
+        )
         if not numbers:
-            return typed
+            return raw
         choices += [f"#{number}={rating if has_rating else 'yes'}" for number in numbers]
     return join_list(choices)
 
 
-def _span(ctx: CommandContext[UnitOfWork], typed: str, now: datetime) -> tuple[datetime, datetime]:
+def _parse_time_range(ctx: CommandContext[UnitOfWork], raw: str, now: datetime) -> tuple[datetime, datetime]:
     """Return the first and last instant that a text denotes.
 
     Raises:
         AmbiguousDateError: The text has several meanings.
         DateParseError: The text is not a date.
     """
-    timezone, language = ctx.locale.zone, ctx.locale.language
+    timezone, language = ctx.locale.timezone, ctx.locale.language
     first, last = (
-        parse_datetime(typed, now=now, zone=timezone, language=language, purpose=purpose).at
+        parse_datetime(raw, now=now, timezone=timezone, language=language, boundary=purpose).instant
         for purpose in (DayBoundary.FIRST_DAY, DayBoundary.END)
     )
     return min(first, last), max(first, last)
 
 
-def _stamp(ctx: CommandContext[UnitOfWork], typed: str, now: datetime) -> str:
+def _parse_time_option(ctx: CommandContext[UnitOfWork], raw: str, now: datetime) -> str:
     """Parse a text into a time slot. A date without a time is a whole day. Raises as `_parse_time_range`."""
-    first, last = _span(ctx, typed, now)
-    return stamp_of(to_local_date(last, ctx.locale.zone) if last - first > _MOST_OF_A_DAY else last)
+    first, last = _parse_time_range(ctx, raw, now)
+    return format_slot(
+        to_local_date(last, ctx.locale.timezone) if last - first > _ALL_DAY_THRESHOLD else last
+    )
 
 
-def _options_at(ctx: CommandContext[UnitOfWork], options: Sequence[str], typed: str) -> list[int]:
+def _match_time_options(ctx: CommandContext[UnitOfWork], options: Sequence[str], raw: str) -> list[int]:
     """List the numbers of the options at a time or on a day. `monday` is the first Monday that the poll offers."""
-    before = moment(options[0]) - timedelta(days=1)
-    if is_day(options[0]):
-        before = local_to_utc(before.replace(tzinfo=None), ctx.locale.zone)
+    before = parse_slot(options[0]) - timedelta(days=1)
+    if is_all_day_slot(options[0]):
+        before = local_to_utc(before.replace(tzinfo=None), ctx.locale.timezone)
     try:
-        (since, until), day = _span(ctx, typed, before), _stamp(ctx, typed, before)
+        (since, until), day = _parse_time_range(ctx, raw, before), _parse_time_option(ctx, raw, before)
     except (AmbiguousDateError, DateParseError):
         return []
     return [
         number
         for number, slot in enumerate(options, 1)
-        if (slot == day if is_day(slot) else since <= moment(slot) <= until)
+        if (slot == day if is_all_day_slot(slot) else since <= parse_slot(slot) <= until)
     ]
 
 
-def with_suggested_time(tx: UnitOfWork, poll: PollBase, rules: PollRules, result: PollResult) -> PollResult:
+def add_suggested_time(tx: UnitOfWork, poll: PollBase, rules: PollRules, result: PollResult) -> PollResult:
     """Add the suggested time to the result of an availability poll. Other results are returned unchanged.
 
     The suggestion depends on the voters' time zones as well as on their votes.
     """
     if rules.method is not VotingMethod.AVAILABILITY:
         return result
-    group_timezone = people.get_group(tx, poll.group_id).zone
+    group_timezone = people.get_group(tx, poll.group_id).timezone
     responses = (
-        Answer(region, own_timezone or group_timezone, choice)
-        for region, own_timezone, choice in ballots.regions(tx, poll.id)
+        AvailabilityResponse(region, own_timezone or group_timezone, choice)
+        for region, own_timezone, choice in ballots.list_regional_votes(tx, poll.id)
     )
-    return suggest(
+    return suggest_meeting_time(
         result, poll.options, responses, lambda instant, timezone: instant.astimezone(ZoneInfo(timezone))
     )

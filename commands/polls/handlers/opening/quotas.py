@@ -7,27 +7,27 @@ from bot.errors import CommandError
 from bot.framework.context import CommandContext
 from bot.framework.quotas import DailyQuota, require_quota
 from bot.i18n import Plural, Text
-from commands.polls.handlers.details import MOST_OPEN, list_open_polls
+from commands.polls.handlers.details import MAX_OPEN_POLLS, list_open_polls
 from storage.polls import polls
 from storage.session import UnitOfWork
 
-OPEN = DailyQuota(
+OPEN_POLLS_QUOTA = DailyQuota(
     member=3,
-    new=1,
+    new_member=1,
     facilitator=25,
-    text=lambda n: Plural(
+    format_error=lambda n: Plural(
         "You have {n} open poll. Wait until it closes, or ask a facilitator.",
         "You have {n} open polls. Wait until one closes, or ask a facilitator.",
         n=n,
     ),
 )
 """The polls that one person can have open or scheduled at once."""
-POSTED = DailyQuota(
+DAILY_POLLS_QUOTA = DailyQuota(
     member=5,
-    new=1,
+    new_member=1,
     facilitator=25,
-    kinds=("poll.opened", "poll.scheduled"),
-    text=lambda n: Plural(
+    audit_kinds=("poll.opened", "poll.scheduled"),
+    format_error=lambda n: Plural(
         "You posted {n} poll today. You can post more tomorrow.",
         "You posted {n} polls today. You can post more tomorrow.",
         n=n,
@@ -46,10 +46,10 @@ def require_daily_quota(ctx: CommandContext[UnitOfWork]) -> None:
     Raises:
         CommandError: The quota is used up.
     """
-    require_quota(ctx, POSTED, make_button(Text("Show polls"), "poll list", ctx.group.id))
+    require_quota(ctx, DAILY_POLLS_QUOTA, make_button(Text("Show polls"), "poll list", ctx.group.id))
 
 
-def must_have_poll_left(ctx: CommandContext[UnitOfWork]) -> None:
+def require_poll_quota(ctx: CommandContext[UnitOfWork]) -> None:
     """Check all quotas for a new poll.
 
     Args:
@@ -60,10 +60,15 @@ def must_have_poll_left(ctx: CommandContext[UnitOfWork]) -> None:
     """
     tx, group_id = ctx.tx, ctx.group.id
     show = make_button(Text("Show polls"), "poll list", group_id)
-    if len(list_open_polls(tx, group_id)) >= MOST_OPEN:
+    if len(list_open_polls(tx, group_id)) >= MAX_OPEN_POLLS:
         text = Text(
-            "{n} polls are open in {group}. Wait until one closes.", n=MOST_OPEN, group=ctx.group.name
+            "{n} polls are open in {group}. Wait until one closes.", n=MAX_OPEN_POLLS, group=ctx.group.name
         )
         raise CommandError(text, buttons=(show,))
-    require_quota(ctx, OPEN, show, spent=len(polls.not_over(tx, group_id, ctx.membership.number)))
+    require_quota(
+        ctx,
+        OPEN_POLLS_QUOTA,
+        show,
+        used=len(polls.list_unfinished_by_proposer(tx, group_id, ctx.membership.number)),
+    )
     require_daily_quota(ctx)

@@ -13,76 +13,85 @@ from typing import Any
 from bot.blocks import Block
 from bot.errors import CommandError, ErrorCode, FieldError, invalid_argument, require_change
 from bot.framework.context import CommandContext
-from bot.i18n import Text, verbatim
+from bot.i18n import Text, verbatim_text
 from bot.i18n.catalog import get_native_name
 from bot.models.interactions import Form, Reply
-from commands.polls.commands import Translate
+from commands.polls.commands import TranslatePoll
 from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening import vote_invalidation
-from commands.polls.handlers.opening.editing import NOTHING, leave_time
-from commands.polls.handlers.opening.validation import wrong_options
+from commands.polls.handlers.opening.editing import CLEAR_VALUE, require_time_to_read
+from commands.polls.handlers.opening.validation import check_poll_options
 from commands.polls.handlers.voting.quorum import apply_quorum
-from commands.polls.models import Edit
-from commands.polls.permissions import may_amend, require_can_edit
+from commands.polls.models import PollEdit
+from commands.polls.permissions import require_can_edit, require_can_reword
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.options import fold
+from commands.polls.rules.options import normalize_label
 from commands.polls.views import confirmations
 from commands.polls.views import translations as views
 from commands.polls.views.labels import make_poll_button
 from storage.polls import polls, text_versions
 from storage.polls import translations as stored
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, PollStatus, Visibility
+from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
 from storage.session import UnitOfWork
 
-MOST = 12
+MAX_TRANSLATIONS = 12
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_translation_form(
+    ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form
+) -> Form:
     """Show the original texts in the form, and omit the fields that the poll does not use."""
-    poll: Poll | None = known.get("poll")
+    poll: Poll | None = arguments.get("poll")
     if poll is None:
         return form
-    has_field = {"options": bool(_answers(poll)), "text": bool(poll.text)}
-    question = verbatim(str(poll.question))
+    has_field = {"options": bool(_list_translatable_options(poll)), "text": bool(poll.text)}
+    question = verbatim_text(str(poll.question))
     fields = tuple(
         replace(field, hint=question) if field.name == "question" else field
         for field in form.fields
         if has_field.get(field.name, True)
     )
-    original = {"options": "\n".join(_answers(poll)), "text": str(poll.text)}
-    return replace(form, fields=fields).filled(original)
+    original = {"options": "\n".join(_list_translatable_options(poll)), "text": str(poll.text)}
+    return replace(form, fields=fields).with_initial_values(original)
 
 
-def translate(ctx: CommandContext[UnitOfWork], command: Translate) -> Reply:
+def translate_poll(ctx: CommandContext[UnitOfWork], command: TranslatePoll) -> Reply:
     """Add, replace or remove the translation of a poll into one language."""
     poll, language = command.poll, command.language
     require_can_edit(ctx, poll)
     if language == ctx.group.language:  # This translation replaces the question on the card.
-        may_amend(ctx, poll)
+        require_can_reword(ctx, poll)
     # A translation could swap candidates or amendments, and would leave names in the audit log.
-    if poll.people or (poll.purpose and poll.options):
-        may_amend(ctx, poll)
+    if poll.participant_numbers or (poll.purpose and poll.options):
+        require_can_reword(ctx, poll)
     before = poll.translated
     others = {code: other_translation for code, other_translation in before.items() if code != language}
-    if command.question == NOTHING:
+    if command.question == CLEAR_VALUE:
         if language not in before:
             raise CommandError(
                 Text("There is no translation into this language: {name}.", name=get_native_name(language))
             )
-        notices = _save(ctx, poll, language, others, {})
-        return Reply((*views.taken_away(before[language], language), *notices))
-    if len(others) >= MOST:
-        raise CommandError(Text("A question can have {most} translations at most.", most=MOST))
+        notices = _save_translations(ctx, poll, language, others, {})
+        return Reply((*views.render_translation_removed(before[language], language), *notices))
+    if len(others) >= MAX_TRANSLATIONS:
+        raise CommandError(Text("A question can have {most} translations at most.", most=MAX_TRANSLATIONS))
     text = command.text if command.text != poll.text else ""  # The form is prefilled with the original.
-    translation = stored.Said(question=command.question, options=_options(poll, others, command), text=text)
+    translation = stored.PollTranslation(
+        question=command.question, options=_validate_translated_options(poll, others, command), text=text
+    )
     require_change(before.get(language), {**translation, "options": [*translation["options"]]})
     facts = {name: value for name, value in translation.items() if value}
-    notices = _save(ctx, poll, language, {**others, language: translation}, facts)
-    return Reply((*views.saved(poll, translation, language, is_new=language not in before), *notices))
+    notices = _save_translations(ctx, poll, language, {**others, language: translation}, facts)
+    return Reply(
+        (
+            *views.render_translation_saved(poll, translation, language, is_new=language not in before),
+            *notices,
+        )
+    )
 
 
-def _save(
+def _save_translations(
     ctx: CommandContext[UnitOfWork],
     poll: Poll,
     language: str,
@@ -94,62 +103,71 @@ def _save(
     Raises:
         CommandError: The change would void votes that it must not, or the deadline is too close.
     """
-    edited = poll.model_copy(update={"translations": stored.write(translations)})
+    edited = poll.model_copy(update={"translations": stored.format_translations(translations)})
     before, changed_language = poll.translated.get(language), None
     if before != edited.translated.get(language):
         if language == ctx.group.language:  # The card shows this language to everyone.
-            changed_language = text_versions.EVERYBODY
+            changed_language = text_versions.ALL_LANGUAGES
         elif before is not None:
             changed_language = language
-    effect = vote_invalidation.effect_of(ctx, edited, changed_language)
-    if effect.asked_again:
+    effect = vote_invalidation.compute_edit_effect(ctx, edited, changed_language)
+    if effect.invalidated_count:
         # A new translation must not void votes, and the language of a secret vote is unknown.
-        if before is None or poll.visibility == Visibility.SECRET:
+        if before is None or poll.visibility == VoteVisibility.SECRET:
             edit = make_poll_button(poll, Text("Edit question"), "poll amend")
             text = Text("People have answered what they read. To change it, edit the question.")
             raise CommandError(text, buttons=(edit,))
-        leave_time(ctx.tx, ctx.now, poll)
-    if changed_language == text_versions.EVERYBODY and poll.state == PollStatus.OPEN:
+        require_time_to_read(ctx.tx, ctx.now, poll)
+    if changed_language == text_versions.ALL_LANGUAGES and poll.state == PollStatus.OPEN:
         # The question has changed for every voter.
-        leave_time(ctx.tx, ctx.now, poll)
+        require_time_to_read(ctx.tx, ctx.now, poll)
         rules = apply_quorum(ctx.tx, poll, poll.opens_at, poll.closes_at, ctx.now)
-        row = polls.get_row(ctx.tx, poll.id)
+        row = polls.get_poll_row(ctx.tx, poll.id)
         row.rules, row.edited_at = json.dumps(rules.to_json()), ctx.now
         if rules != get_rules(poll):
             facts = {**facts, "rules": rules.to_json()}
-    polls.get_row(ctx.tx, poll.id).translations = edited.translations
-    kind, poll_edit = ChangeKind.TRANSLATED, Edit(language=language, part=poll.part)
-    vote_invalidation.save(ctx, poll, effect, kind, poll_edit, {"language": language, **facts})
-    return confirmations.after_edit(poll, effect.asked_again, len(effect.affected) - effect.asked_again)
+    polls.get_poll_row(ctx.tx, poll.id).translations = edited.translations
+    kind, poll_edit = PollChangeKind.TRANSLATED, PollEdit(language=language, part=poll.item_number)
+    vote_invalidation.record_edit(ctx, poll, effect, kind, poll_edit, {"language": language, **facts})
+    return confirmations.render_edit_effect(
+        poll, effect.invalidated_count, len(effect.affected) - effect.invalidated_count
+    )
 
 
-def _answers(poll: Poll) -> tuple[str, ...]:
+def _list_translatable_options(poll: Poll) -> tuple[str, ...]:
     """List the options that need translating. Dates are localised anyway, and an item's option is its title."""
-    return () if poll.method == VotingMethod.AVAILABILITY or poll.part_of is not None else poll.options
+    return () if poll.method == VotingMethod.AVAILABILITY or poll.parent_id is not None else poll.options
 
 
-def _options(poll: Poll, others: stored.Translations, command: Translate) -> tuple[str, ...]:
+def _validate_translated_options(
+    poll: Poll, others: stored.Translations, command: TranslatePoll
+) -> tuple[str, ...]:
     """Return the translated options, in the order of the originals.
 
     Raises:
         CommandError: Their number differs, or a label could mean another option in any language.
     """
-    originals, translated = _answers(poll), command.options
-    if poll.part_of is not None:
+    originals, translated = _list_translatable_options(poll), command.options
+    if poll.parent_id is not None:
         return (command.question,) * len(poll.options)
     if len(translated) != len(originals):
         text = Text("Leave the answers out. Everybody has them in their own language.")
         if originals:
-            names = views.listed(originals)
+            names = views.format_untranslated_options(originals)
             text = Text("Translate all answers, in the same order: {answers}.", answers=names)
         raise invalid_argument("options", text)
-    errors = [*wrong_options(VotingMethod(poll.method), translated)] if originals else []
+    errors = [*check_poll_options(VotingMethod(poll.method), translated)] if originals else []
     labels = [
-        {*map(fold, (str(option), *(translation["options"][position] for translation in others.values())))}
+        {
+            *map(
+                normalize_label,
+                (str(option), *(translation["options"][position] for translation in others.values())),
+            )
+        }
         for position, option in enumerate(originals)
     ]
     for index, option in enumerate(translated):
-        if fold(option) in set[str]().union(*labels[:index], *labels[index + 1 :]):
+        if normalize_label(option) in set[str]().union(*labels[:index], *labels[index + 1 :]):
             text = Text("“{answer}” is the name of another answer, too. Keep their order.", answer=option)
             errors.append(FieldError("options", text))
     if errors:

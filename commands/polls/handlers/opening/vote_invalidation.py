@@ -16,44 +16,46 @@ from bot.models.audit_chain import AuditValue
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import get_rules
 from commands.polls.handlers.opening import multipart
-from commands.polls.models import Edit
+from commands.polls.models import PollEdit
 from storage.account import delivery_log
-from storage.polls import ballots, parts, polls, secret_ballots, signatures, text_versions
-from storage.polls.polls import Poll, is_letter
-from storage.polls.states import ChangeKind, PollStatus, Visibility
-from storage.polls.text_versions import Asked, Texts, digest_of
+from storage.polls import ballots, poll_items, polls, secret_ballots, signatures, text_versions
+from storage.polls.polls import Poll, is_sign_on_method
+from storage.polls.states import PollChangeKind, PollStatus, VoteVisibility
+from storage.polls.text_versions import ExtraPollTexts, PollTexts, compute_digest
 from storage.session import UnitOfWork
 
-_UNREAD_FOR: Final = timedelta(minutes=10)
+_SILENT_EDIT_PERIOD: Final = timedelta(minutes=10)
 """How long after posting a proposer can fix a call without its card saying so."""
 
 
 class _Digests(NamedTuple):
     """The digests of one poll's or item's own texts."""
 
-    first: str
+    original: str
     translations: Mapping[str, str]
 
 
-def _digests(poll: Texts) -> _Digests:
-    original = digest_of(poll.key, poll.question, poll.options, Asked.of(poll))
+def _compute_digests(poll: PollTexts) -> _Digests:
+    original = compute_digest(poll.key, poll.question, poll.options, ExtraPollTexts.extract(poll))
     return _Digests(
-        original, {language: digest_of(translation) for language, translation in poll.translated.items()}
+        original, {language: compute_digest(translation) for language, translation in poll.translated.items()}
     )
 
 
-def _by_language(card: str, *read: _Digests) -> dict[str, str]:
+def _combine_by_language(card_language: str, *digests: _Digests) -> dict[str, str]:
     """Combine the digests of several texts into one for the readers of each language."""
-    common = digest_of([(digest.first, digest.translations.get(card)) for digest in read])
-    languages = sorted({language for digest in read for language in digest.translations} - {card})
+    common = compute_digest([(digest.original, digest.translations.get(card_language)) for digest in digests])
+    languages = sorted({language for digest in digests for language in digest.translations} - {card_language})
     per_language = {
-        language: digest_of(common, language, [digest.translations.get(language) for digest in read])
+        language: compute_digest(common, language, [digest.translations.get(language) for digest in digests])
         for language in languages
     }
-    return {text_versions.EVERYBODY: common, **per_language}
+    return {text_versions.ALL_LANGUAGES: common, **per_language}
 
 
-def readings_of(tx: UnitOfWork, poll: Poll, card: str, changed: str | None) -> dict[int, str]:
+def compute_text_versions(
+    tx: UnitOfWork, poll: Poll, card_language: str, changed_language: str | None
+) -> dict[int, str]:
     """Return the serialised text versions of a poll with new texts, and of its items or parent, by poll id.
 
     Args:
@@ -62,42 +64,51 @@ def readings_of(tx: UnitOfWork, poll: Poll, card: str, changed: str | None) -> d
         card_language: The group's language, in which the card is shown.
         changed_language: See `TextVersions.after_edit`.
     """
-    parent = polls.get_parent_poll(tx, poll) if poll.part_of is not None else poll
+    parent = polls.get_parent_poll(tx, poll) if poll.parent_id is not None else poll
     items = (
-        [poll if item.id == poll.id else item for item in parts.texts(tx, parent.id)] if parent.parts else []
+        [poll if item.id == poll.id else item for item in poll_items.list_item_rows(tx, parent.id)]
+        if parent.item_count
+        else []
     )
-    heading, texts = _digests(parent), {item.id: _digests(item) for item in items}
-    shown = digest_of(heading, [texts[item.id] for item in items if item.state != PollStatus.WITHDRAWN])
-    versions = parent.digests.after(_by_language(card, heading), shown, changed)
+    heading, texts = _compute_digests(parent), {item.id: _compute_digests(item) for item in items}
+    shown = compute_digest(heading, [texts[item.id] for item in items if item.state != PollStatus.WITHDRAWN])
+    versions = parent.digests.after_edit(
+        _combine_by_language(card_language, heading), shown, changed_language
+    )
     if parent is not poll:  # The parent's buttons now ask something else, but its heading is unchanged.
-        versions = text_versions.Readings(parent.digests.current, parent.digests.older, versions.shown)
+        versions = text_versions.TextVersions(parent.digests.current, parent.digests.older, versions.shown)
     by_poll_id = {parent.id: versions}
     for item in items if parent is poll else (poll,):
         item_digests = texts[item.id]
-        by_poll_id[item.id] = item.digests.after(
-            _by_language(card, heading, item_digests), digest_of(heading, item_digests), changed
+        by_poll_id[item.id] = item.digests.after_edit(
+            _combine_by_language(card_language, heading, item_digests),
+            compute_digest(heading, item_digests),
+            changed_language,
         )
-    return {poll_id: text_versions.write(poll_versions) for poll_id, poll_versions in by_poll_id.items()}
+    return {
+        poll_id: text_versions.format_text_versions(poll_versions)
+        for poll_id, poll_versions in by_poll_id.items()
+    }
 
 
 @frozen
-class Effect:
+class EditEffect:
     """The effect that an edit would have on votes. Nothing has been written yet."""
 
-    readings: Mapping[int, str]
+    text_versions: Mapping[int, str]
     """The new text versions, by the id of each affected poll or item."""
     affected: Mapping[int, bool]
     """Whether each affected person's vote or signature counts afterwards, by person id."""
 
     @property
-    def asked_again(self) -> int:
+    def invalidated_count(self) -> int:
         """The number of votes or signatures that stop counting."""
         return len(self.affected) - sum(self.affected.values())
 
 
-def effect_of(
-    ctx: CommandContext[UnitOfWork], edited: Poll, changed: str | None, *, tells_all: bool = False
-) -> Effect:
+def compute_edit_effect(
+    ctx: CommandContext[UnitOfWork], edited: Poll, changed_language: str | None, *, notifies_all: bool = False
+) -> EditEffect:
     """Work out which votes or signatures an edit affects.
 
     Args:
@@ -107,65 +118,79 @@ def effect_of(
         notifies_all: Whether people whose votes still count are affected too, and so are notified.
     """
     if edited.state != PollStatus.OPEN:
-        return Effect({}, {})
+        return EditEffect({}, {})
     tx = ctx.tx
-    versions = readings_of(tx, edited, ctx.group.language, changed)
-    if edited.visibility == Visibility.SECRET:
-        voters = ballots.persons_who_voted(tx, edited.id) if tells_all or changed is not None else ()
-        return Effect(versions, dict.fromkeys(voters, changed is None))
-    list_affected = signatures.affected if is_letter(edited.method) else ballots.affected
-    return Effect(
+    versions = compute_text_versions(tx, edited, ctx.group.language, changed_language)
+    if edited.visibility == VoteVisibility.SECRET:
+        voters = (
+            ballots.list_voter_person_ids(tx, edited.id)
+            if notifies_all or changed_language is not None
+            else ()
+        )
+        return EditEffect(versions, dict.fromkeys(voters, changed_language is None))
+    list_affected = (
+        signatures.list_affected_signers if is_sign_on_method(edited.method) else ballots.list_affected_voters
+    )
+    return EditEffect(
         versions,
-        dict(list_affected(tx, edited.id, "" if tells_all else edited.readings, versions[edited.id])),
+        dict(list_affected(tx, edited.id, "" if notifies_all else edited.text_versions, versions[edited.id])),
     )
 
 
-def save(
+def record_edit(
     ctx: CommandContext[UnitOfWork],
     poll: Poll,
-    effect: Effect,
-    kind: ChangeKind,
-    edit: Edit,
+    effect: EditEffect,
+    kind: PollChangeKind,
+    edit: PollEdit,
     facts: Mapping[str, AuditValue],
     reason: str = "",
 ) -> None:
     """Record an edit in the audit log, apply its effect on votes, and notify the affected voters."""
-    tx, parent_id = ctx.tx, poll.part_of or poll.id
-    polls.list_readings(tx, effect.readings)
-    after = effect.readings.get(poll.id, "")
-    digest = {"digest": next(iter(text_versions.read(after).shown))} if after else {}
-    seq = log_poll_event(ctx, poll, _ENTRIES[kind], ctx.membership.number, {**facts, **digest}, reason=reason)
+    tx, parent_id = ctx.tx, poll.parent_id or poll.id
+    polls.set_text_versions(tx, effect.text_versions)
+    after = effect.text_versions.get(poll.id, "")
+    digest = {"digest": next(iter(text_versions.parse_text_versions(after).shown))} if after else {}
+    seq = log_poll_event(
+        ctx, poll, _AUDIT_KINDS[kind], ctx.membership.number, {**facts, **digest}, reason=reason
+    )
     # Where silence is consent, people may have responded by saying nothing.
-    had_silence = get_rules(poll).assents and ctx.now - poll.opens_at >= _UNREAD_FOR
-    if not effect.affected and (kind is ChangeKind.TRANSLATED or not (had_silence or is_answered(tx, poll))):
+    had_silence = get_rules(poll).silence_is_assent and ctx.now - poll.opens_at >= _SILENT_EDIT_PERIOD
+    if not effect.affected and (
+        kind is PollChangeKind.TRANSLATED or not (had_silence or has_responses(tx, poll))
+    ):
         return
     for poll_id in {poll.id, parent_id}:
         polls.add_change(tx, poll_id, seq, kind, ctx.membership.number, edit.to_json())
-    before = "" if kind is ChangeKind.CORRECTED else poll.readings
-    if poll.visibility == Visibility.SECRET:
-        if effect.asked_again:
-            secret_ballots.empty(tx, poll.id)
-    elif is_letter(poll.method):
-        signatures.note_edit(tx, poll.id, before, after, seq)
+    before = "" if kind is PollChangeKind.CORRECTED else poll.text_versions
+    if poll.visibility == VoteVisibility.SECRET:
+        if effect.invalidated_count:
+            secret_ballots.clear_ballots(tx, poll.id)
+    elif is_sign_on_method(poll.method):
+        signatures.mark_affected_signers(tx, poll.id, before, after, seq)
     else:
-        needs_new_votes = poll.part_of is not None and effect.asked_again > 0
-        ballots.note_edit(tx, parent_id, poll.id, before, after, seq, needs_new_votes)
-    if (poll.parts or poll.part_of) and kind is not ChangeKind.CORRECTED and any(effect.affected.values()):
-        multipart.check_who_finished(ctx, polls.get_parent_poll(tx, poll))
-    delivery_log.wake_all(tx, effect.affected, ctx.now)
+        needs_new_votes = poll.parent_id is not None and effect.invalidated_count > 0
+        ballots.mark_affected_voters(tx, parent_id, poll.id, before, after, seq, needs_new_votes)
+    if (
+        (poll.item_count or poll.parent_id)
+        and kind is not PollChangeKind.CORRECTED
+        and any(effect.affected.values())
+    ):
+        multipart.update_finished_voters(ctx, polls.get_parent_poll(tx, poll))
+    delivery_log.wake_planners(tx, effect.affected, ctx.now)
 
 
-_ENTRIES: Mapping[ChangeKind, str] = {
-    ChangeKind.AMENDED: "poll.amended",
-    ChangeKind.CORRECTED: "poll.corrected",
-    ChangeKind.TRANSLATED: "poll.translated",
+_AUDIT_KINDS: Mapping[PollChangeKind, str] = {
+    PollChangeKind.AMENDED: "poll.amended",
+    PollChangeKind.CORRECTED: "poll.corrected",
+    PollChangeKind.TRANSLATED: "poll.translated",
 }
 
 
-def is_answered(tx: UnitOfWork, poll: Poll) -> bool:
+def has_responses(tx: UnitOfWork, poll: Poll) -> bool:
     """Return whether anyone has voted or signed, on the current text or an earlier one."""
     return (
-        signatures.any_given(tx, poll.id) is not None
-        if is_letter(poll.method)
-        else ballots.any_cast(tx, poll.id)
+        signatures.find_any_signer(tx, poll.id) is not None
+        if is_sign_on_method(poll.method)
+        else ballots.has_ballots(tx, poll.id)
     )

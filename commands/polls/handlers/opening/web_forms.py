@@ -10,20 +10,20 @@ from bot.framework.context import CommandContext
 from bot.i18n import Plural, Text
 from bot.models.interactions import FieldType, Form, FormField
 from commands.polls import commands
-from commands.polls.commands import Asks
+from commands.polls.commands import CallType
 from commands.polls.public_comment import permissions
 from storage.polls import voter_rolls
 from storage.session import UnitOfWork
 
-_FIRST: Final = ("question", "text", "options", "closes", "parts")
-_FOR_EVERYBODY: Final = {
-    Asks.COMMENTS: (Text("Call for comments"), Text("Question"), Text("Ask everybody")),
-    Asks.SIGNATURES: (Text("Open letter"), Text("Title"), Text("Publish letter")),
+_LEADING_FIELDS: Final = ("question", "text", "options", "closes", "parts")
+_PUBLIC_CALL_LABELS: Final = {
+    CallType.COMMENTS: (Text("Call for comments"), Text("Question"), Text("Ask everybody")),
+    CallType.SIGNATURES: (Text("Open letter"), Text("Title"), Text("Publish letter")),
 }
 """The form's title, the label of its first field, and the label of its submit button."""
 
 
-def for_page(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def adapt_form_for_web(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Add the background field, and word the form for the type of call that was chosen in the "New" menu.
 
     Raises:
@@ -31,7 +31,9 @@ def for_page(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Fo
     """
     fields = {field.name: field for field in form.fields}
     hint = Text("What people should know first. Paste the text, or a link to it.")
-    background = FormField("text", Text("Background"), FieldType.LONG, most=commands.TEXT)
+    background = FormField(
+        "text", Text("Background"), FieldType.LONG_TEXT, max_length=commands.MAX_BACKGROUND_LENGTH
+    )
     fields["text"] = replace(fields.get("text", background), hint=hint)
     if "parts" in fields:
         fields["parts"] = replace(
@@ -40,18 +42,20 @@ def for_page(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Fo
     voters = voter_rolls.count_eligible_voters(ctx.tx, ctx.group.id).total()
     title, submit = form.title, Plural("Ask {n} person", "Ask {n} people", n=voters)
     form = replace(
-        form, title=Text("New question") if form.path == commands.Open.path else title, submit=submit
+        form,
+        title=Text("New question") if form.path == commands.OpenPoll.path else title,
+        submit_label=submit,
     )
-    if (call_type := known.get("asks_")) is not None:
+    if (call_type := arguments.get("asks_")) is not None:
         fields.pop("asks", None)
-    if call_type in _FOR_EVERYBODY:
-        permissions.must_reach_them(ctx)
-        title, label, button = _FOR_EVERYBODY[call_type]
-        form = replace(form, title=title, submit=button)
+    if call_type in _PUBLIC_CALL_LABELS:
+        permissions.require_public_group(ctx)
+        title, label, button = _PUBLIC_CALL_LABELS[call_type]
+        form = replace(form, title=title, submit_label=button)
         if "question" in fields:
             fields["question"] = replace(fields["question"], label=label, hint=None)
-    if call_type is Asks.SIGNATURES:
+    if call_type is CallType.SIGNATURES:
         fields["text"] = replace(fields["text"], label=Text("Text"), hint=None)
         fields.pop("parts", None)
-    leading = [fields.pop(name) for name in _FIRST if name in fields]
+    leading = [fields.pop(name) for name in _LEADING_FIELDS if name in fields]
     return replace(form, fields=(*leading, *fields.values()))

@@ -14,27 +14,27 @@ from typing import Final
 from bot.framework.context import CommandContext
 from bot.framework.member_events import MemberDeactivated
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
+from commands.polls.handlers.details import dump_roll, get_roll, list_open_polls
 from commands.polls.handlers.voting import pending_voters
 from commands.polls.rules.poll_rules import (
     PollRules,
+    count_quorum_votes,
+    grow_roll,
     load_rules,
-    roll_total,
-    votes_needed,
-    with_member,
-    without_member,
+    shrink_roll,
+    sum_roll,
 )
 from storage.members import memberships
 from storage.polls import alternates, participation, polls, voter_rolls
 from storage.polls.polls import Poll
-from storage.polls.states import OffReason
+from storage.polls.states import ExclusionReason
 from storage.session import UnitOfWork
 
-LEAST: Final = Fraction(2, 3)
+MIN_QUORUM_SHARE: Final = Fraction(2, 3)
 """The share of its original quorum that a poll needs however many voters leave."""
 
 
-def member_gone(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
+def exclude_departed_voter(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
     """Stop waiting for a deactivated member in every open poll.
 
     If they have not voted, the roll shrinks too, unless that would lower the quorum too far.
@@ -42,49 +42,54 @@ def member_gone(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) -> No
     tx, number = ctx.tx, event.participant
     membership = memberships.find_by_number(tx, ctx.group.id, number)
     for poll in list_open_polls(tx, ctx.group.id):
-        if poll.people and membership is not None and membership.lost_role:
+        if poll.participant_numbers and membership is not None and membership.lost_role:
             continue  # Others give and take platform roles, so the roll of a vote about an office ignores them.
-        roll_entry = voter_rolls.by_number(tx, poll.id, number)
-        membership_id = voter_rolls.seat_on_roll(tx, poll.id, number)
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, number)
+        membership_id = voter_rolls.find_voting_membership_id(tx, poll.id, number)
         if roll_entry is None or membership_id is None:
             continue
         is_awaited = participation.is_missing(tx, poll.id, number)
-        roll = without_member(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
-        still_counts = not is_awaited or not _enough_left(tx, poll, sum(size.seats for size in roll))
+        roll = shrink_roll(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
+        still_counts = not is_awaited or not _keeps_min_quorum(tx, poll, sum(size.seats for size in roll))
         if not still_counts:
-            polls.get_row(tx, poll.id).roll = roll_as_json(roll)
+            polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
         seq = log_poll_event(ctx, poll, "poll.gone", None, {"participant": number})
-        alternates.take_off(
-            tx, poll.id, membership_id, OffReason.LEFT if still_counts else OffReason.GONE, seq
+        alternates.exclude_voter(
+            tx, poll.id, membership_id, ExclusionReason.LEFT if still_counts else ExclusionReason.GONE, seq
         )
-        pending_voters.tell_asker_when_complete(ctx, poll)
+        pending_voters.notify_proposer_if_complete(ctx, poll)
 
 
-def members_back(ctx: CommandContext[UnitOfWork], numbers: Sequence[int]) -> None:
+def restore_returned_voters(ctx: CommandContext[UnitOfWork], numbers: Sequence[int]) -> None:
     """Let participants who left and came back vote, or change their vote, in the open polls."""
     tx = ctx.tx
     for poll, number in product(list_open_polls(tx, ctx.group.id), numbers):
-        departed = alternates.gone(tx, poll.id, number)
+        departed = alternates.find_departed_voter(tx, poll.id, number)
         membership = memberships.find_by_number(tx, ctx.group.id, number) if departed else None
-        if departed is None or membership is None or not membership.is_present:
+        if departed is None or membership is None or not membership.is_active:
             continue
-        roll_entry = voter_rolls.by_number(tx, poll.id, number)
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, number)
         current = polls.find_by_key(tx, poll.group_id, poll.key)
         assert roll_entry is not None, "a departed voter stays on the roll"
         assert current is not None, "a poll is never deleted"
-        if departed.off == OffReason.GONE:
-            roll = with_member(get_roll(current), roll_entry.stakeholder, available=roll_entry.available)
-            polls.get_row(tx, poll.id).roll = roll_as_json(roll)
-        alternates.let_vote(tx, poll.id, departed.seat_id)
+        if departed.exclusion == ExclusionReason.GONE:
+            roll = grow_roll(get_roll(current), roll_entry.stakeholder, available=roll_entry.available)
+            polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
+        alternates.include_voter(tx, poll.id, departed.membership_id)
         log_poll_event(ctx, poll, "poll.back", None, {"participant": number})
 
 
-def _enough_left(tx: UnitOfWork, poll: Poll, seats: int) -> bool:
+def _keeps_min_quorum(tx: UnitOfWork, poll: Poll, voters: int) -> bool:
     """Return whether a poll with this many voters still needs two thirds of its original quorum."""
-    rules, roll = load_rules(poll.rules), roll_total(get_roll(poll))
-    away, original_voters = roll.seats - roll.available, roll.seats + alternates.how_many_gone(tx, poll.id)
-    return _needed(rules, seats, away) >= LEAST * _needed(rules, original_voters, away)
+    rules, roll = load_rules(poll.rules), sum_roll(get_roll(poll))
+    away, original_voters = (
+        roll.seats - roll.available,
+        roll.seats + alternates.count_uncounted_departures(tx, poll.id),
+    )
+    return _count_needed(rules, voters, away) >= MIN_QUORUM_SHARE * _count_needed(
+        rules, original_voters, away
+    )
 
 
-def _needed(rules: PollRules, seats: int, away: int) -> int:
-    return max(min(seats, rules.turnout), votes_needed(rules.quorum, seats - away))
+def _count_needed(rules: PollRules, voters: int, away: int) -> int:
+    return max(min(voters, rules.turnout), count_quorum_votes(rules.quorum, voters - away))

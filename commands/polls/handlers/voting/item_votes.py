@@ -10,11 +10,11 @@ from bot.i18n import Text
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from commands.polls.models import CARD
-from commands.polls.permissions import reject_choice
-from commands.polls.rules.ballots import read_vote
-from commands.polls.rules.grades import INTEREST, ONE
-from commands.polls.rules.item_lists import UnknownPart, read_by_number, to_all
+from commands.polls.models import CARD_MESSAGE
+from commands.polls.permissions import invalid_vote_error
+from commands.polls.rules.ballots import parse_vote
+from commands.polls.rules.item_lists import UnknownItemError, parse_item_choices, strip_all_keyword
+from commands.polls.rules.item_scores import CONFLICT_OF_INTEREST, SINGLE_OPTION
 from commands.polls.rules.methods import OBJECT, VotingMethod
 from commands.polls.rules.options import InvalidChoiceError
 from commands.polls.rules.poll_rules import PollRules, load_rules
@@ -24,20 +24,20 @@ from commands.polls.views.labels import make_poll_button
 from storage import audit
 from storage.engine import outbox
 from storage.members import interests
-from storage.polls import ballots, parts, polls, text_versions
-from storage.polls.parts import OwnVote
+from storage.polls import ballots, poll_items, polls, text_versions
+from storage.polls.poll_items import ItemVote
 from storage.polls.polls import Poll, Voter
 from storage.session import UnitOfWork
 
-BY_PART = "parts"
+PER_ITEM_CHOICE = "parts"
 """The choice that is stored on the parent for someone who voted item by item."""
 
 
-def vote(
+def vote_on_items(
     ctx: CommandContext[UnitOfWork],
-    whole: Poll,
-    place: Voter,
-    typed: str,
+    parent: Poll,
+    voter: Voter,
+    raw: str,
     reason: str,
     languages: Sequence[str],
 ) -> Reply:
@@ -58,47 +58,57 @@ def vote(
         CommandError: The text is not a valid vote, or the voter may not vote on a named item.
     """
     item_votes, rules = (
-        parts.own_votes(ctx.tx, whole.id, place.seat_id, place.number),
-        load_rules(whole.rules),
+        poll_items.list_item_votes(ctx.tx, parent.id, voter.membership_id, voter.number),
+        load_rules(parent.rules),
     )
-    conflicted = must_be_free_to_grade(ctx.tx, whole, place)
-    item_votes = [item for item in item_votes if item.part not in conflicted]
-    if (choice := _meant(rules, to_all(typed))) is not None:
-        return _vote_on_all(ctx, whole, place, item_votes, choice, reason, languages)
+    conflicted = check_scoring_conflicts(ctx.tx, parent, voter)
+    item_votes = [item for item in item_votes if item.item_number not in conflicted]
+    if (choice := _parse_bulk_choice(rules, strip_all_keyword(raw))) is not None:
+        return _vote_on_all(ctx, parent, voter, item_votes, choice, reason, languages)
     try:
-        choices = read_by_number(
-            typed, [item.part for item in item_votes], lambda item_choice: _read(rules, item_choice)
+        choices = parse_item_choices(
+            raw,
+            [item.item_number for item in item_votes],
+            lambda item_choice: _parse_item_choice(rules, item_choice),
         )
-    except UnknownPart as error:
+    except UnknownItemError as error:
         (number,) = error.args
         text = Text("There is no part {part} here.", part=number)
-        if any(item.part == number for item in polls.list_items(ctx.tx, whole.id)):
+        if any(item.item_number == number for item in polls.list_items(ctx.tx, parent.id)):
             text = Text("You have no vote on part {part}. Leave it out.", part=number)
         raise invalid_argument("choice", text) from None
     except ValueError:
-        raise reject_choice(ctx, quote_invalid_vote(whole, typed, views.how_to_vote(rules))) from None
+        raise invalid_vote_error(
+            ctx, quote_invalid_vote(parent, raw, views.format_item_voting_hint(rules))
+        ) from None
     if OBJECT in choices.values():
-        raise _needs_a_reason(whole)
-    if place.entered_by and INTEREST in choices.values():
+        raise _objection_needs_item_error(parent)
+    if voter.entered_by and CONFLICT_OF_INTEREST in choices.values():
         raise permission_denied(Text("Everybody declares their own interests."))
-    recused = [number for number, item_choice in choices.items() if item_choice == INTEREST]
+    recused = [number for number, item_choice in choices.items() if item_choice == CONFLICT_OF_INTEREST]
     if recused:
-        _step_aside(ctx, whole, recused)
-        item_votes = [item for item in item_votes if item.part not in recused]
-        choices = {number: item_choice for number, item_choice in choices.items() if item_choice != INTEREST}
-    return _vote_by_part(ctx, whole, place, item_votes, choices, recused, languages)
+        _recuse_from_items(ctx, parent, recused)
+        item_votes = [item for item in item_votes if item.item_number not in recused]
+        choices = {
+            number: item_choice
+            for number, item_choice in choices.items()
+            if item_choice != CONFLICT_OF_INTEREST
+        }
+    return _vote_by_item(ctx, parent, voter, item_votes, choices, recused, languages)
 
 
-def as_a_whole(tx: UnitOfWork, whole: Poll, number: int, choice: str) -> str:
+def get_overall_choice(tx: UnitOfWork, parent: Poll, participant: int, choice: str) -> str:
     """Return a participant's choice on a multipart poll for display.
 
     It is `PER_ITEM_CHOICE` if any item differs: someone who voted yes on all items and then no on one did
     not vote yes.
     """
-    return BY_PART if parts.with_other_vote(tx, whole.id, number) is not None else choice
+    return (
+        PER_ITEM_CHOICE if poll_items.find_differing_item(tx, parent.id, participant) is not None else choice
+    )
 
 
-def must_be_free_to_grade(tx: UnitOfWork, poll: Poll, place: Voter) -> Collection[str]:
+def check_scoring_conflicts(tx: UnitOfWork, poll: Poll, voter: Voter) -> Collection[str]:
     """Return the numbers of the items that a voter may not score because they declared an interest.
 
     Such a voter is on the roll only if they declared the interest before the poll opened.
@@ -106,146 +116,174 @@ def must_be_free_to_grade(tx: UnitOfWork, poll: Poll, place: Voter) -> Collectio
     Raises:
         CommandError: Their interest is in this item, or in the whole poll.
     """
-    if not poll.is_graded:
+    if not poll.is_scored:
         return ()
-    conflicted = interests.declared_parts(tx, poll.part_of or poll.id, place.number)
-    if "" in conflicted or poll.part in conflicted:
+    conflicted = interests.list_conflicted_items(tx, poll.parent_id or poll.id, voter.number)
+    if "" in conflicted or poll.item_number in conflicted:
         raise permission_denied(Text("With an interest in a proposal, you do not grade it."))
     return conflicted
 
 
-def _read(rules: PollRules, typed: str) -> str:
+def _parse_item_choice(rules: PollRules, raw: str) -> str:
     """Parse the choice for one item, or raise `InvalidChoiceError`."""
     if rules.method is not VotingMethod.SCORE:
-        return read_vote(rules, (), typed)[0]
-    if typed == INTEREST:
-        return INTEREST
-    return read_vote(rules, ONE, typed.removesuffix(" points").removesuffix(" point"))[0]
+        return parse_vote(rules, (), raw)[0]
+    if raw == CONFLICT_OF_INTEREST:
+        return CONFLICT_OF_INTEREST
+    return parse_vote(rules, SINGLE_OPTION, raw.removesuffix(" points").removesuffix(" point"))[0]
 
 
-def _meant(rules: PollRules, typed: str) -> str | None:
+def _parse_bulk_choice(rules: PollRules, raw: str) -> str | None:
     """Parse a choice for all items, or return None. An interest can be declared only in single items."""
     try:
-        return None if typed == INTEREST else _read(rules, typed)
+        return None if raw == CONFLICT_OF_INTEREST else _parse_item_choice(rules, raw)
     except InvalidChoiceError:
         return None
 
 
-def _step_aside(ctx: CommandContext[UnitOfWork], whole: Poll, numbers: Sequence[str]) -> None:
-    for item in polls.list_items(ctx.tx, whole.id, ctx.person.id):
-        if item.part in numbers:
+def _recuse_from_items(ctx: CommandContext[UnitOfWork], parent: Poll, numbers: Sequence[str]) -> None:
+    for item in polls.list_items(ctx.tx, parent.id, ctx.person_id.id):
+        if item.item_number in numbers:
             ctx.invoke_button(make_poll_button(item, Text("Step aside"), "poll recuse", sure="yes"))
 
 
-def _needs_a_reason(whole: Poll) -> CommandError:
+def _objection_needs_item_error(parent: Poll) -> CommandError:
     text = Text("An objection is about one part, and needs its reason.")
-    return CommandError(text, buttons=(views.object_button(whole),))
+    return CommandError(text, buttons=(views.make_object_button(parent),))
 
 
 def _vote_on_all(
     ctx: CommandContext[UnitOfWork],
-    whole: Poll,
-    place: Voter,
-    own: list[OwnVote],
+    parent: Poll,
+    voter: Voter,
+    item_votes: list[ItemVote],
     choice: str,
     reason: str,
     languages: Sequence[str],
 ) -> Reply:
     if choice == OBJECT:
-        raise _needs_a_reason(whole)
+        raise _objection_needs_item_error(parent)
     tx, salt = ctx.tx, ctx.generate_key()
-    affected = [item for item in own if not item.objects and (item.choice is None or item.with_all)]
-    _cast(ctx, place, languages, ((item, salt, choice) for item in affected))
-    salted_reason, digest = (ctx.generate_key() if reason else "", reason), whole.digests.of_voter(languages)
-    ballots.cast(tx, whole.id, place.seat_id, digest, (salt, choice), salted_reason, place.entered_by)
+    affected = [
+        item for item in item_votes if not item.has_objection and (item.choice is None or item.is_bulk)
+    ]
+    _store_item_ballots(ctx, voter, languages, ((item, salt, choice) for item in affected))
+    salted_reason, digest = (
+        (ctx.generate_key() if reason else "", reason),
+        parent.digests.get_voter_digest(languages),
+    )
+    ballots.cast_ballot(
+        tx, parent.id, voter.membership_id, digest, (salt, choice), salted_reason, voter.entered_by
+    )
     facts: dict[str, AuditValue] = {
-        "digest": whole.digest,
-        "choice": audit_chain.salted_hash(salt, "choice", choice),
-        "parts": [item.part for item in affected],
+        "digest": parent.digest,
+        "choice": audit_chain.hash_personal_value(salt, "choice", choice),
+        "parts": [item.item_number for item in affected],
     }
     if reason:
-        facts["reason"] = audit_chain.salted_hash(salted_reason[0], "reason", reason)
-    _note(ctx, whole, place, facts)
+        facts["reason"] = audit_chain.hash_personal_value(salted_reason[0], "reason", reason)
+    _log_vote(ctx, parent, voter, facts)
     return Reply(
-        views.voted_on_all(whole, choice, len(affected), len(own)),
-        brief=views.brief(whole),
-        otherwise=views.take_back(whole),
+        views.render_bulk_vote(parent, choice, len(affected), len(item_votes)),
+        summary_line=views.format_multipart_vote_summary(parent),
+        undo_button=views.make_withdraw_votes_button(parent),
     )
 
 
-def _vote_by_part(
+def _vote_by_item(
     ctx: CommandContext[UnitOfWork],
-    whole: Poll,
-    place: Voter,
-    own: list[OwnVote],
-    said: Mapping[str, str],
-    apart: Sequence[str],
+    parent: Poll,
+    voter: Voter,
+    item_votes: list[ItemVote],
+    choices: Mapping[str, str],
+    recused: Sequence[str],
     languages: Sequence[str],
 ) -> Reply:
-    votes = [(item, ctx.generate_key(), said[item.part]) for item in own if item.part in said]
-    _cast(ctx, place, languages, votes)
+    votes = [
+        (item, ctx.generate_key(), choices[item.item_number])
+        for item in item_votes
+        if item.item_number in choices
+    ]
+    _store_item_ballots(ctx, voter, languages, votes)
     item_facts: list[AuditValue] = [
-        {"part": item.part, "choice": audit_chain.salted_hash(salt, "choice", choice)}
+        {"part": item.item_number, "choice": audit_chain.hash_personal_value(salt, "choice", choice)}
         for item, salt, choice in votes
     ]
     if item_facts:
-        _note(ctx, whole, place, {"digest": whole.digest, "parts": item_facts})
-        _update_whole(ctx, whole, place, languages)
-    remaining = [item.part for item in own if item.waits(assents=False) and item.part not in said]
+        _log_vote(ctx, parent, voter, {"digest": parent.digest, "parts": item_facts})
+        _update_parent_ballot(ctx, parent, voter, languages)
+    remaining = [
+        item.item_number
+        for item in item_votes
+        if item.needs_vote(silence_assents=False) and item.item_number not in choices
+    ]
     return Reply(
-        views.voted_by_part(whole, said, remaining, [item.part for item in own], apart),
-        brief=views.brief(whole),
-        otherwise=views.take_back(whole),
+        views.render_item_votes(
+            parent, choices, remaining, [item.item_number for item in item_votes], recused
+        ),
+        summary_line=views.format_multipart_vote_summary(parent),
+        undo_button=views.make_withdraw_votes_button(parent),
     )
 
 
-def _cast(
+def _store_item_ballots(
     ctx: CommandContext[UnitOfWork],
-    place: Voter,
+    voter: Voter,
     languages: Sequence[str],
-    votes: Iterable[tuple[OwnVote, str, str]],
+    votes: Iterable[tuple[ItemVote, str, str]],
 ) -> None:
     """Store ballots, each given as the item, a salt and the choice."""
     rows = (
-        (item.poll_id, text_versions.read(item.readings).of_voter(languages), salt, choice)
+        (
+            item.poll_id,
+            text_versions.parse_text_versions(item.text_versions).get_voter_digest(languages),
+            salt,
+            choice,
+        )
         for item, salt, choice in votes
     )
-    ballots.cast_many(ctx.tx, place.seat_id, place.entered_by, rows)
+    ballots.cast_ballots(ctx.tx, voter.membership_id, voter.entered_by, rows)
 
 
-def _note(
-    ctx: CommandContext[UnitOfWork], whole: Poll, place: Voter, facts: Mapping[str, AuditValue]
+def _log_vote(
+    ctx: CommandContext[UnitOfWork], parent: Poll, voter: Voter, facts: Mapping[str, AuditValue]
 ) -> None:
-    kind, actor = "ballot.cast", place.number
-    if place.entered_by:
-        kind, actor, facts = "ballot.entered", place.entered_by, {**facts, "for": place.number}
-    audit.append_entry(ctx.tx, whole.group_id, kind, ctx.now, by=actor, subject=whole.short, facts=facts)
-    outbox.refresh_cards(ctx.tx, CARD, whole.key)
+    kind, actor = "ballot.cast", voter.number
+    if voter.entered_by:
+        kind, actor, facts = "ballot.entered", voter.entered_by, {**facts, "for": voter.number}
+    audit.append_entry(
+        ctx.tx, parent.group_id, kind, ctx.now, actor=actor, subject=parent.short_id, facts=facts
+    )
+    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, parent.key)
 
 
-def after_vote_on_part(
-    ctx: CommandContext[UnitOfWork], part: Poll, place: Voter, languages: Sequence[str] = ()
+def update_parent_after_vote(
+    ctx: CommandContext[UnitOfWork], item: Poll, voter: Voter, languages: Sequence[str] = ()
 ) -> None:
     """Update a voter's ballot on the parent after their vote on one item changed.
 
     `languages` are those that the voter reads. They are empty if the vote was removed.
     """
-    _update_whole(ctx, polls.get_parent_poll(ctx.tx, part), place, languages)
+    _update_parent_ballot(ctx, polls.get_parent_poll(ctx.tx, item), voter, languages)
 
 
-def _update_whole(
-    ctx: CommandContext[UnitOfWork], whole: Poll, place: Voter, languages: Sequence[str]
+def _update_parent_ballot(
+    ctx: CommandContext[UnitOfWork], parent: Poll, voter: Voter, languages: Sequence[str]
 ) -> None:
     """Keep a ballot on the parent while the voter has one on any item, and note whether items remain."""
-    tx, parent_voter = ctx.tx, polls.find_voter(ctx.tx, whole.id, place.number)
+    tx, parent_voter = ctx.tx, polls.find_voter(ctx.tx, parent.id, voter.number)
     assert parent_voter is not None, "an item's voters are on its parent's roll"
-    item_votes = parts.own_votes(tx, whole.id, place.seat_id, place.number)
+    item_votes = poll_items.list_item_votes(tx, parent.id, voter.membership_id, voter.number)
     if not any(item.has_ballot for item in item_votes):
-        ballots.remove(tx, whole.id, place.seat_id)
+        ballots.delete_ballot(tx, parent.id, voter.membership_id)
         return
-    if languages and not whole.digests.counts(parent_voter.digest):
-        vote, digest = (ctx.generate_key(), BY_PART), whole.digests.of_voter(languages)
-        ballots.cast(tx, whole.id, place.seat_id, digest, vote, ("", ""), place.entered_by)
-    unfinished = any(item.waits(assents=load_rules(whole.rules).assents) for item in item_votes)
-    is_outdated = any(item.waits(assents=True) for item in item_votes)
-    parts.mark(tx, whole.id, place.seat_id, unfinished, parent_voter.changed_seq if is_outdated else 0)
+    if languages and not parent.digests.is_counted(parent_voter.digest):
+        vote, digest = (ctx.generate_key(), PER_ITEM_CHOICE), parent.digests.get_voter_digest(languages)
+        ballots.cast_ballot(tx, parent.id, voter.membership_id, digest, vote, ("", ""), voter.entered_by)
+    unfinished = any(
+        item.needs_vote(silence_assents=load_rules(parent.rules).silence_is_assent) for item in item_votes
+    )
+    is_outdated = any(item.needs_vote(silence_assents=True) for item in item_votes)
+    poll_items.set_ballot_progress(
+        tx, parent.id, voter.membership_id, unfinished, parent_voter.changed_seq if is_outdated else 0
+    )

@@ -15,27 +15,27 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def persons(tx: UnitOfWork, poll: Poll, at: datetime) -> list[int]:
+def list_pending_person_ids(tx: UnitOfWork, poll: Poll, now: datetime) -> list[int]:
     """List the ids of the known people whose vote is still awaited."""
-    return participation.awaited(tx, poll.id, at, poll.closes_at)
+    return participation.list_awaited(tx, poll.id, now, poll.closes_at)
 
 
-def count(tx: UnitOfWork, poll: Poll, at: datetime) -> int:
+def count_pending_voters(tx: UnitOfWork, poll: Poll, now: datetime) -> int:
     """Count the awaited votes, including those reserved for role holders who have not used the bot yet."""
     return (
-        participation.how_many_awaited(tx, poll.id, at, poll.closes_at)
-        + ReservedVotes.parse(poll.marks).awaited
+        participation.count_awaited(tx, poll.id, now, poll.closes_at)
+        + ReservedVotes.parse(poll.reserved_votes).outstanding
     )
 
 
-def is_complete(tx: UnitOfWork, poll: Poll, at: datetime) -> bool:
+def has_everyone_voted(tx: UnitOfWork, poll: Poll, now: datetime) -> bool:
     """Return whether no vote is awaited. In a large group this is faster than counting."""
-    if poll.marks and ReservedVotes.parse(poll.marks).awaited:
+    if poll.reserved_votes and ReservedVotes.parse(poll.reserved_votes).outstanding:
         return False
-    return participation.last_awaited(tx, poll.id, at, poll.closes_at) is None
+    return participation.find_last_awaited(tx, poll.id, now, poll.closes_at) is None
 
 
-def tell_asker_when_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def notify_proposer_if_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Notify the proposer if everyone has voted, so that they can close the poll.
 
     The check runs once, at the end of the transaction.
@@ -43,12 +43,12 @@ def tell_asker_when_complete(ctx: CommandContext[UnitOfWork], poll: Poll) -> Non
     tx = ctx.tx
 
     def check() -> None:
-        current = polls.find_by_key(tx, poll.group_id, poll.key) if poll.marks else poll
+        current = polls.find_by_key(tx, poll.group_id, poll.key) if poll.reserved_votes else poll
         if (
             current
-            and is_complete(tx, current, ctx.now)
-            and (proposer := polls.opener_id(tx, poll)) is not None
+            and has_everyone_voted(tx, current, ctx.now)
+            and (proposer := polls.find_proposer_person_id(tx, poll)) is not None
         ):
-            delivery_log.wake(tx, proposer, ctx.now)
+            delivery_log.wake_planner(tx, proposer, ctx.now)
 
-    tx.at_end((tell_asker_when_complete, poll.id), check)
+    tx.defer_call((notify_proposer_if_complete, poll.id), check)

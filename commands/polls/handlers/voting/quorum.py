@@ -7,15 +7,20 @@ from datetime import datetime, timedelta
 
 from bot.models.charter_values import QuorumRule
 from bot.models.members import NEW_MEMBER_PERIOD
-from bot.parse.quorum import HALF
-from commands.polls.handlers.opening.charter_limits import terms_of
+from bot.parse.quorum import HALF_QUORUM
+from commands.polls.handlers.opening.charter_limits import get_poll_policy
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, load_rules
-from commands.polls.rules.quorum import Apart, Needed, after_workdays, needed
+from commands.polls.rules.quorum import (
+    DecisionQuorum,
+    QuorumExclusions,
+    add_working_time,
+    calculate_decision_quorum,
+)
 from storage.members import people, role_mappings
 from storage.objections.objections import PollObjections
 from storage.polls import participation, personnel, voter_rolls
-from storage.polls.office_votes import Roll
+from storage.polls.office_votes import OfficeRoll
 from storage.polls.polls import Poll, PollBase
 from storage.session import UnitOfWork
 
@@ -25,8 +30,8 @@ def apply_quorum(
     poll: Poll,
     opens_at: datetime,
     closes_at: datetime,
-    asked_at: datetime | None = None,
-    office_roll: Roll | None = None,
+    edited_at: datetime | None = None,
+    office_roll: OfficeRoll | None = None,
 ) -> PollRules:
     """Return a poll's rules with the number of votes that a decision needs in the group as it is now.
 
@@ -38,36 +43,44 @@ def apply_quorum(
         edited_at: When its question last changed, or None if it has not.
         office_roll: The voters of a vote about an office, whose quorum is set only once, from this roll.
     """
-    rules, quorum_rule = load_rules(poll.rules), HALF if poll.needs_half else terms_of(tx, poll).turnout
-    if quorum_rule is None or not poll.binding or (poll.people and office_roll is None):
+    rules, quorum_rule = (
+        load_rules(poll.rules),
+        HALF_QUORUM if poll.needs_half_turnout else get_poll_policy(tx, poll).turnout,
+    )
+    if quorum_rule is None or not poll.binding or (poll.participant_numbers and office_roll is None):
         return rules
     if office_roll:
-        quorum = needed(
+        quorum = calculate_decision_quorum(
             quorum_rule, _count_office_voters(tx, poll.group_id, office_roll, closes_at), rules.method
         )
     else:
-        quorum = needed_in(tx, poll.group_id, quorum_rule, rules.method, opens_at, closes_at)
-    reduced = quorum.later if quorum.later < quorum.at_once else 0
-    return with_time(
-        tx, poll, replace(rules, turnout=quorum.at_once, few=reduced), asked_at or opens_at, closes_at
+        quorum = compute_group_quorum(tx, poll.group_id, quorum_rule, rules.method, opens_at, closes_at)
+    reduced = quorum.reduced if quorum.reduced < quorum.initial else 0
+    return apply_reduced_quorum(
+        tx, poll, replace(rules, turnout=quorum.initial, few=reduced), edited_at or opens_at, closes_at
     )
 
 
-def _count_office_voters(tx: UnitOfWork, group_id: int, roll: Roll, closes_at: datetime) -> int:
+def _count_office_voters(tx: UnitOfWork, group_id: int, roll: OfficeRoll, closes_at: datetime) -> int:
     """Count the people on whom the turnout of a vote about an office is based.
 
     A coordinator could invite dead addresses. So an invitation from after the group's first poll counts only once it
     is accepted.
     """
-    established_at = personnel.first_close(tx, group_id) or closes_at
-    present = (voter for voter in roll.voters if not voter.is_gone)
+    established_at = personnel.find_first_close_time(tx, group_id) or closes_at
+    present = (voter for voter in roll.voters if not voter.is_deactivated)
     counted = sum(voter.invited_at is None or voter.invited_at < established_at for voter in present)
     return counted + roll.reserved.total()
 
 
-def needed_in(
-    tx: UnitOfWork, group_id: int, turnout: QuorumRule, method: str, opens_at: datetime, closes_at: datetime
-) -> Needed:
+def compute_group_quorum(
+    tx: UnitOfWork,
+    group_id: int,
+    quorum_rule: QuorumRule,
+    method: str,
+    opens_at: datetime,
+    closes_at: datetime,
+) -> DecisionQuorum:
     """Compute how many votes a decision would need in a group's poll.
 
     Invited people who have not yet responded can vote, so they are counted.
@@ -83,34 +96,38 @@ def needed_in(
     Returns:
         The normal number, and the reduced one for a poll that is open long enough.
     """
-    voters = voter_rolls.electorate(tx, group_id, opens_at, closes_at, opens_at - NEW_MEMBER_PERIOD)
-    return needed(
-        turnout, voters + role_mappings.count_unseen_voters(tx, group_id).total(), VotingMethod(method)
+    voters = voter_rolls.count_quorum_base(tx, group_id, opens_at, closes_at, opens_at - NEW_MEMBER_PERIOD)
+    return calculate_decision_quorum(
+        quorum_rule, voters + role_mappings.count_unseen_voters(tx, group_id).total(), VotingMethod(method)
     )
 
 
-def asked_at(poll: PollBase) -> datetime:
+def get_asked_at(poll: PollBase) -> datetime:
     """Return since when a poll's current question has been open to votes."""
     return max(poll.opens_at, poll.edited_at or poll.opens_at)
 
 
-def with_time(
+def apply_reduced_quorum(
     tx: UnitOfWork, poll: PollBase, rules: PollRules, asked_at: datetime, closes_at: datetime
 ) -> PollRules:
     """Return the rules with the reduced quorum if the question is open long enough, and otherwise unchanged."""
-    if rules.few and closes_at >= enough_from(tx, poll, asked_at):
+    if rules.few and closes_at >= get_reduced_quorum_deadline(tx, poll, asked_at):
         return replace(rules, turnout=rules.few, few=0)
     return rules
 
 
-def enough_from(tx: UnitOfWork, poll: PollBase, asked_at: datetime) -> datetime:
+def get_reduced_quorum_deadline(tx: UnitOfWork, poll: PollBase, asked_at: datetime) -> datetime:
     """Return the earliest deadline with which the reduced quorum applies."""
-    working_time = (terms_of(tx, poll).turnout or HALF).after or timedelta(0)
-    return after_workdays(asked_at, working_time, people.get_group(tx, poll.group_id).zone)
+    working_time = (get_poll_policy(tx, poll).turnout or HALF_QUORUM).reduced_after or timedelta(0)
+    return add_working_time(asked_at, working_time, people.get_group(tx, poll.group_id).timezone)
 
 
-def apart(tx: UnitOfWork, poll: PollBase, raised: PollObjections) -> Apart:
+def count_quorum_exclusions(
+    tx: UnitOfWork, poll: PollBase, objection_summary: PollObjections
+) -> QuorumExclusions:
     """Count the votes that the decision quorum treats separately: those of new members and of the proposer."""
-    rows = participation.apart(tx, poll, poll.opens_at - NEW_MEMBER_PERIOD, objections=bool(raised.holders))
-    others = sum(row.number for row in rows if not row.is_asker)
-    return Apart(others, any(row.is_asker for row in rows))
+    rows = participation.count_outside_quorum(
+        tx, poll, poll.opens_at - NEW_MEMBER_PERIOD, include_objectors=bool(objection_summary.objectors)
+    )
+    others = sum(row.voters for row in rows if not row.is_proposer)
+    return QuorumExclusions(others, any(row.is_proposer for row in rows))

@@ -7,25 +7,25 @@ from bot.framework.context import CommandContext
 from bot.i18n import RelativeTime, Text
 from bot.models.audit_chain import AuditValue
 from bot.models.interactions import Reply
-from bot.parse.values import uses_keys
-from commands.polls.commands import Recuse
+from bot.parse.values import uses_entity_keys
+from commands.polls.commands import RecuseFromPoll
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import get_roll, roll_as_json
+from commands.polls.handlers.details import dump_roll, get_roll
 from commands.polls.handlers.voting import item_votes
-from commands.polls.handlers.voting.eligibility import return_own_place
-from commands.polls.handlers.voting.vote import STEPPED_ASIDE, remove_vote, report_objection
+from commands.polls.handlers.voting.eligibility import reclaim_own_vote
+from commands.polls.handlers.voting.vote import RECUSED_NOTICE, remove_vote, report_objection
 from commands.polls.permissions import require_can_change_vote, require_open
 from commands.polls.rules.methods import OBJECT
-from commands.polls.rules.poll_rules import with_substitute, without_member
+from commands.polls.rules.poll_rules import shrink_roll, substitute_on_roll
 from commands.polls.views import conflicts
 from commands.polls.views.labels import make_poll_button
 from storage.account import delivery_log
-from storage.polls import alternates, parts, polls, voter_rolls
-from storage.polls.states import OffReason, PollStatus
+from storage.polls import alternates, poll_items, polls, voter_rolls
+from storage.polls.states import ExclusionReason, PollStatus
 from storage.session import UnitOfWork
 
 
-def recuse(ctx: CommandContext[UnitOfWork], command: Recuse) -> Reply:
+def recuse_from_poll(ctx: CommandContext[UnitOfWork], command: RecuseFromPoll) -> Reply:
     """Remove the caller from a poll's roll, quorum and threshold, and void their vote.
 
     An alternate who was named before the poll opened takes over. A recusal cannot be undone, because a
@@ -39,33 +39,35 @@ def recuse(ctx: CommandContext[UnitOfWork], command: Recuse) -> Reply:
         )
     require_open(poll, ctx.now)
     require_can_change_vote(ctx, poll)
-    if poll.place is None and not alternates.has_substitute(tx, poll, ctx.person.id):
-        non_voter = alternates.non_voter(tx, poll.id, ctx.person.id) if ctx.person.id else None
-        if non_voter is not None and non_voter.off == OffReason.RECUSED:
-            raise CommandError(STEPPED_ASIDE)
+    if poll.voter is None and not alternates.is_replaced_by_alternate(tx, poll, ctx.person_id.id):
+        non_voter = alternates.find_non_voter(tx, poll.id, ctx.person_id.id) if ctx.person_id.id else None
+        if non_voter is not None and non_voter.exclusion == ExclusionReason.RECUSED:
+            raise CommandError(RECUSED_NOTICE)
         declare = make_poll_button(poll, Text("Declare interest"), "member declare")
         raise permission_denied(Text("You have no vote in this poll, so you cannot give it up."), declare)
     if not command.sure:  # Recusal shares its form with declaring an interest.
         form_values = {
             "text": command.reason,
-            "poll": poll.key if uses_keys(ctx.request) else poll.short,
+            "poll": poll.key if uses_entity_keys(ctx.request) else poll.short_id,
             "recuse": "yes",
         }
         raise FormRequired("member declare", form_values)
-    if poll.place is None:
-        poll = return_own_place(ctx, poll)
-    voter = poll.place
+    if poll.voter is None:
+        poll = reclaim_own_vote(ctx, poll)
+    voter = poll.voter
     if voter is None:
-        raise CommandError(STEPPED_ASIDE)
-    alternate = alternates.for_seat(tx, poll, voter.seat_id, ctx.now) if poll.part_of is None else None
-    roll_entry = voter_rolls.of_seat(tx, poll.id, voter.seat_id)
+        raise CommandError(RECUSED_NOTICE)
+    alternate = (
+        alternates.find_for_member(tx, poll, voter.membership_id, ctx.now) if poll.parent_id is None else None
+    )
+    roll_entry = voter_rolls.find_by_membership(tx, poll.id, voter.membership_id)
     assert roll_entry is not None, "the voter is on the roll"
-    update_roll = with_substitute if alternate else without_member
+    update_roll = substitute_on_roll if alternate else shrink_roll
     roll = update_roll(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
-    for item in polls.list_items(tx, poll.id, ctx.person.id):
-        if item.place is not None and item.place.choice == OBJECT:
-            remove_vote(ctx, item, item.place, "ballot.voided")
-            report_objection(ctx, item, item.place, "", "")
+    for item in polls.list_items(tx, poll.id, ctx.person_id.id):
+        if item.voter is not None and item.voter.choice == OBJECT:
+            remove_vote(ctx, item, item.voter, "ballot.voided")
+            report_objection(ctx, item, item.voter, "", "")
     remove_vote(ctx, poll, voter, "ballot.voided")
     size = next(roll_size for roll_size in roll if roll_size.stakeholder == roll_entry.stakeholder)
     roll_facts: dict[str, AuditValue] = {
@@ -77,14 +79,18 @@ def recuse(ctx: CommandContext[UnitOfWork], command: Recuse) -> Reply:
     if alternate is not None:
         facts["alternate"] = alternate.number
     seq = log_poll_event(ctx, poll, "poll.recused", voter.number, facts, reason=command.reason)
-    if poll.part_of is None:
-        alternates.take_off(tx, poll.id, voter.seat_id, OffReason.RECUSED, seq)
+    if poll.parent_id is None:
+        alternates.exclude_voter(tx, poll.id, voter.membership_id, ExclusionReason.RECUSED, seq)
     else:
-        parts.step_aside(tx, poll.id, poll.part_of, voter.seat_id, seq)
-        item_votes.after_vote_on_part(ctx, poll, voter)
-    polls.get_row(tx, poll.id).roll = roll_as_json(roll)
+        poll_items.recuse_from_item(tx, poll.id, poll.parent_id, voter.membership_id, seq)
+        item_votes.update_parent_after_vote(ctx, poll, voter)
+    polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
     objection = report_objection(ctx, poll, voter, "", "")
     if alternate is not None:
-        alternates.add_substitute(tx, poll.id, alternate)
-        delivery_log.wake(tx, alternate.person_id, ctx.now)
-    return Reply(conflicts.recused(objection=objection, alternate=alternate.name if alternate else ""))
+        alternates.add_alternate(tx, poll.id, alternate)
+        delivery_log.wake_planner(tx, alternate.person_id, ctx.now)
+    return Reply(
+        conflicts.render_recusal_confirmation(
+            objection=objection, alternate=alternate.name if alternate else ""
+        )
+    )

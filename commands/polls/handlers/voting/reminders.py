@@ -7,15 +7,13 @@ from collections import Counter
 from bot.blocks import Block, Footnote, Paragraph
 from bot.framework.context import CommandContext
 from bot.i18n import LazyText, Plural, Text, join_and
-from bot.models.delivery_log import DeliveryState, Reason
+from bot.models.delivery_log import DeliveryReason, DeliveryState
 from bot.models.interactions import Reply
-from commands.polls.commands import Nudge
+from commands.polls.commands import RemindVoters
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.voting import pending_voters
-from commands.polls.models import REMINDER
-from commands.polls.permissions import (
-    may_nudge,
-)
+from commands.polls.models import REMINDER_MESSAGE
+from commands.polls.permissions import require_can_remind
 from storage.account import delivery_log, notifications
 from storage.engine import outbox
 from storage.groups import groups
@@ -25,19 +23,21 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 
-def nudge(ctx: CommandContext[UnitOfWork], command: Nudge) -> Reply:
+def remind_voters(ctx: CommandContext[UnitOfWork], command: RemindVoters) -> Reply:
     """Post a reminder that names nobody, replacing any earlier one.
 
     Only pending voters without a chat account, who see no channel, are reminded privately.
     """
     poll, tx = command.poll, ctx.tx
-    may_nudge(ctx, poll)
-    polls.get_row(tx, poll.id).reminded_at = ctx.now
+    require_can_remind(ctx, poll)
+    polls.get_poll_row(tx, poll.id).reminded_at = ctx.now
     channels = groups.list_channel_addresses(tx, poll.group_id)
     for channel in channels:
-        outbox.repost_card(tx, REMINDER, poll.key, channel, ctx.now)
-    by_email = set(people.by_mail(tx, poll.group_id)).intersection(pending_voters.persons(tx, poll, ctx.now))
-    delivery_log.wake_all(tx, sorted(by_email), ctx.now, urgent=True, repeat=poll.key)
+        outbox.repost_card(tx, REMINDER_MESSAGE, poll.key, channel, ctx.now)
+    by_email = set(people.list_email_only_person_ids(tx, poll.group_id)).intersection(
+        pending_voters.list_pending_person_ids(tx, poll, ctx.now)
+    )
+    delivery_log.wake_planners(tx, sorted(by_email), ctx.now, urgent=True, repeat=poll.key)
     log_poll_event(ctx, poll, "poll.nudged", ctx.membership.number)
     lines: list[LazyText] = [Text("Reminded: the channel sees this poll again.")] if channels else []
     if len(by_email) > delivery_log.WAKE_BATCH_SIZE:  # Counting whom an email reaches would take too long.
@@ -46,7 +46,7 @@ def nudge(ctx: CommandContext[UnitOfWork], command: Nudge) -> Reply:
     all_settings = [
         settings for person_id in by_email if (settings := notifications.find_settings(tx, person_id))
     ]
-    if (reached := sum(settings.takes(ctx.now) for settings in all_settings)) or not channels:
+    if (reached := sum(settings.is_reachable(ctx.now) for settings in all_settings)) or not channels:
         lines.append(
             Plural(
                 "{n} person is reminded in their next e-mail.",
@@ -60,13 +60,13 @@ def nudge(ctx: CommandContext[UnitOfWork], command: Nudge) -> Reply:
         )
     # These are only counted, because their names would tell who has not voted.
     if unreached := sum(
-        settings.account is not None and not settings.takes(ctx.now) for settings in all_settings
+        settings.account is not None and not settings.is_reachable(ctx.now) for settings in all_settings
     ):
         lines.append(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=unreached))
     return Reply(tuple(map(Paragraph, lines)))
 
 
-def render_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
+def render_reminder_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, ...]:
     """Render, for coordinators only, what became of a poll's private reminders.
 
     It names nobody, because that would reveal who has not voted.
@@ -77,16 +77,16 @@ def render_counts(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Block, .
     for state, reason, count in delivery_log.count_latest_outcomes(ctx.tx, poll.key):
         if state in (DeliveryState.SENT, DeliveryState.QUEUED):
             counts[state] += count
-        elif reason in (Reason.DOWNTIME, Reason.OUTAGE):
-            counts[Reason.OUTAGE] += count
+        elif reason in (DeliveryReason.DOWNTIME, DeliveryReason.OUTAGE):
+            counts[DeliveryReason.OUTAGE] += count
         else:
-            counts[Reason.AWAY if reason is Reason.AWAY else DeliveryState.FAILED] += count
+            counts[DeliveryReason.AWAY if reason is DeliveryReason.AWAY else DeliveryState.FAILED] += count
     phrases = (
         Plural("{n} reminded", "{n} reminded", n=counts[DeliveryState.SENT]),
         Plural("{n} queued", "{n} queued", n=counts[DeliveryState.QUEUED]),
-        Plural("{n} away", "{n} away", n=counts[Reason.AWAY]),
+        Plural("{n} away", "{n} away", n=counts[DeliveryReason.AWAY]),
         Plural("{n} cannot be reached", "{n} cannot be reached", n=counts[DeliveryState.FAILED]),
-        Plural("{n} missed in an outage", "{n} missed in an outage", n=counts[Reason.OUTAGE]),
+        Plural("{n} missed in an outage", "{n} missed in an outage", n=counts[DeliveryReason.OUTAGE]),
     )
     shown = [phrase for phrase in phrases if phrase.n]
     return (Footnote(Text("Private reminders: {counts}.", counts=join_and(*shown))),) if shown else ()

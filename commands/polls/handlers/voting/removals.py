@@ -10,67 +10,72 @@ from bot.i18n import Text
 from bot.models.audit_chain import AuditValue
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.closing.outcome import get_outcome
-from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
-from commands.polls.handlers.opening.cancelling import cancel
-from commands.polls.handlers.opening.editing import stay_open
+from commands.polls.handlers.details import dump_roll, get_roll, list_open_polls
+from commands.polls.handlers.opening.cancelling import end_as_cancelled
+from commands.polls.handlers.opening.editing import move_deadline
 from commands.polls.handlers.voting.vote import remove_vote
 from commands.polls.models import TIME_AFTER_RECOUNT
-from commands.polls.rules.poll_rules import without_member
+from commands.polls.rules.poll_rules import shrink_roll
 from commands.polls.views.labels import make_repeat_button
-from storage.polls import alternates, parts, polls, voter_rolls
+from storage.polls import alternates, poll_items, polls, voter_rolls
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind
+from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
 
-_TOLD = 5
+_MAX_REPORTED_POLLS = 5
 """The number of closed polls that are reported to the coordinator."""
 
 
-def members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
+def handle_removed_members(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
     """Cancel removed members' polls and void their open votes, as far as the coordinator asked for it."""
-    if event.cancels:
+    if event.cancel_posts:
         for participant in event.participants:
-            for poll in polls.not_over(ctx.tx, ctx.group.id, participant):
+            for poll in polls.list_unfinished_by_proposer(ctx.tx, ctx.group.id, participant):
                 # A poll with a purpose continues.
                 if not poll.purpose:
-                    cancel(ctx, poll, ChangeKind.WITHDRAWN)
-    if event.never:
+                    end_as_cancelled(ctx, poll, PollChangeKind.WITHDRAWN)
+    if event.never_eligible:
         for poll in list_open_polls(ctx.tx, ctx.group.id):
-            if not poll.people:  # The roll of a vote about an office is frozen.
-                _take_out(ctx, poll, event.participants)
+            if not poll.participant_numbers:  # The roll of a vote about an office is frozen.
+                _remove_from_poll(ctx, poll, event.participants)
 
 
-def _take_out(ctx: CommandContext[UnitOfWork], poll: Poll, participants: tuple[int, ...]) -> None:
+def _remove_from_poll(ctx: CommandContext[UnitOfWork], poll: Poll, participants: tuple[int, ...]) -> None:
     """Remove participants and their votes from a poll, and give the other voters time to reconsider.
 
     A secret vote is deleted unread, and the audit log does not say whether there was one.
     """
     tx, roll, removed = ctx.tx, get_roll(poll), list[AuditValue]()
     replaced = {
-        member.substitute_id: member for member in alternates.replaced_members(tx, ctx.group.id, ctx.now)
+        member.alternate_membership_id: member
+        for member in alternates.list_replaced_members(tx, ctx.group.id, ctx.now)
     }
     for participant in participants:
         voter = polls.find_voter(tx, poll.id, participant)
-        roll_entry = voter_rolls.by_number(tx, poll.id, participant)
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, participant)
         if voter is None or roll_entry is None:
             continue
         remove_vote(ctx, poll, voter, "ballot.voided")
-        voter_rolls.remove(tx, poll.id, voter.seat_id)
-        parts.remove_seat(tx, poll.id, voter.seat_id)
-        if voter.stands_for and voter.seat_id in replaced:  # The member for whom they voted can vote again.
-            alternates.put_back(tx, poll.id, replaced[voter.seat_id].seat_id)
+        voter_rolls.remove_from_roll(tx, poll.id, voter.membership_id)
+        poll_items.remove_voter(tx, poll.id, voter.membership_id)
+        if (
+            voter.alternate_for and voter.membership_id in replaced
+        ):  # The member for whom they voted can vote again.
+            alternates.restore_absent_voter(tx, poll.id, replaced[voter.membership_id].membership_id)
         else:
-            roll = without_member(roll, roll_entry.stakeholder, available=roll_entry.available)
+            roll = shrink_roll(roll, roll_entry.stakeholder, available=roll_entry.available)
         removed.append(participant)
     if not removed:
         return
-    polls.get_row(tx, poll.id).roll = roll_as_json(roll)
+    polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
     until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + TIME_AFTER_RECOUNT)
-    facts = stay_open(ctx, poll, until) if until > poll.closes_at else {}
+    facts = move_deadline(ctx, poll, until) if until > poll.closes_at else {}
     log_poll_event(ctx, poll, "poll.recounted", ctx.membership.number, {"participants": removed, **facts})
 
 
-def closed_with_their_votes(ctx: CommandContext[UnitOfWork], participants: tuple[int, ...]) -> RelatedDetails:
+def render_affected_decisions(
+    ctx: CommandContext[UnitOfWork], participants: tuple[int, ...]
+) -> RelatedDetails:
     """Render the latest polls that passed with votes of the removed participants.
 
     Those outcomes stand, so the coordinator is offered to ask each question again.
@@ -78,12 +83,14 @@ def closed_with_their_votes(ctx: CommandContext[UnitOfWork], participants: tuple
     polls_by_id = {
         poll.id: poll
         for participant in participants
-        for poll in polls.closed_with_vote_of(ctx.tx, ctx.group.id, participant, _TOLD)
+        for poll in polls.list_closed_with_vote(ctx.tx, ctx.group.id, participant, _MAX_REPORTED_POLLS)
     }
     blocks: list[Block] = []
-    for poll in sorted(polls_by_id.values(), key=lambda poll: -poll.number)[:_TOLD]:
+    for poll in sorted(polls_by_id.values(), key=lambda poll: -poll.number)[:_MAX_REPORTED_POLLS]:
         outcome = get_outcome(ctx.tx, poll)
         if outcome.adopted:
-            text = Text("{poll} closed with these votes: {outcome}", poll=poll.short, outcome=outcome.full)
+            text = Text(
+                "{poll} closed with these votes: {outcome}", poll=poll.short_id, outcome=outcome.full_text
+            )
             blocks += (Paragraph(text), ButtonRow((make_repeat_button(poll),)))
     return RelatedDetails(tuple(blocks))

@@ -8,36 +8,36 @@ from bot.framework.context import CommandContext
 from bot.framework.events import DatabaseRestored
 from commands.polls.handlers.audit_log import log_poll_event
 from commands.polls.handlers.details import list_open_polls
-from commands.polls.handlers.opening.editing import stay_open
+from commands.polls.handlers.opening.editing import move_deadline
 from storage.account import delivery_log
-from storage.polls import ballots, parts, secret_ballots
+from storage.polls import ballots, poll_items, secret_ballots
 from storage.polls.polls import Poll
-from storage.polls.states import ChangeKind, Visibility
+from storage.polls.states import PollChangeKind, VoteVisibility
 from storage.session import UnitOfWork
 
 TIME_TO_VOTE = timedelta(days=3)
 """The minimum time that a poll stays open after a restart."""
 
 
-def restored(ctx: CommandContext[UnitOfWork], event: DatabaseRestored) -> None:
+def restart_open_polls(ctx: CommandContext[UnitOfWork], event: DatabaseRestored) -> None:
     """Restart every open poll after the database was restored from a backup.
 
     That includes polls whose deadline has since passed, because their results were lost too.
     """
     for poll in list_open_polls(ctx.tx, ctx.group.id):
-        renew(ctx, poll)
+        restart_voting(ctx, poll)
 
 
-def renew(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
+def restart_voting(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Delete a poll's ballots, extend it if necessary, and ask its voters to vote again."""
     tx = ctx.tx
-    voters = ballots.persons_who_voted(tx, poll.id)
+    voters = ballots.list_voter_person_ids(tx, poll.id)
     until = max(poll.closes_at, ctx.now.replace(second=0, microsecond=0) + TIME_TO_VOTE)
-    facts = stay_open(ctx, poll, until) if until > poll.closes_at else {}
-    ballots.clear(tx, poll.id)
-    parts.clear(tx, poll.id)
-    if poll.visibility == Visibility.SECRET:
-        secret_ballots.renew(tx, poll.id, ctx.generate_key())
-    log_poll_event(ctx, poll, "poll.renewed", None, facts, change=ChangeKind.RENEWED)
-    delivery_log.wake_all(tx, voters, ctx.now, repeat=poll.key)
+    facts = move_deadline(ctx, poll, until) if until > poll.closes_at else {}
+    ballots.delete_all_ballots(tx, poll.id)
+    poll_items.delete_item_ballots(tx, poll.id)
+    if poll.visibility == VoteVisibility.SECRET:
+        secret_ballots.renew_secret(tx, poll.id, ctx.generate_key())
+    log_poll_event(ctx, poll, "poll.renewed", None, facts, change=PollChangeKind.RENEWED)
+    delivery_log.wake_planners(tx, voters, ctx.now, repeat=poll.key)
     delivery_log.wake_email_members(tx, poll.group_id, ctx.now)

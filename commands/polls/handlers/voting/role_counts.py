@@ -20,30 +20,30 @@ from bot.models.audit_chain import AuditValue
 from bot.models.members import GroupStatus
 from bot.rendering.phrases import join_lines
 from commands.polls.handlers.audit_log import log_poll_event
-from commands.polls.handlers.details import get_roll, list_open_polls, roll_as_json
+from commands.polls.handlers.details import dump_roll, get_roll, list_open_polls
 from commands.polls.handlers.voting import pending_voters
-from commands.polls.handlers.voting.quorum import apply_quorum, asked_at
-from commands.polls.rules.poll_rules import ReservedVotes, RollSize, with_member, without_member
+from commands.polls.handlers.voting.quorum import apply_quorum, get_asked_at
+from commands.polls.rules.poll_rules import ReservedVotes, RollSize, grow_roll, shrink_roll
 from storage.members import role_mappings
 from storage.polls import polls, representation, voter_rolls
 from storage.session import UnitOfWork
 
-RECOUNTED: Final = timedelta(minutes=10)
+RECOUNT_PERIOD: Final = timedelta(minutes=10)
 """A count that arrives later than this after the opening could include people who took the role for the poll."""
 
 
-def with_unmet(roll: tuple[RollSize, ...], unmet: Mapping[str, int]) -> tuple[RollSize, ...]:
+def add_reserved_votes(roll: tuple[RollSize, ...], reserved: Mapping[str, int]) -> tuple[RollSize, ...]:
     """Return the roll with the given number of available voters added to each stakeholder group."""
-    missing = (RollSize(name, 0, 0) for name in unmet if all(size.stakeholder != name for size in roll))
+    missing = (RollSize(name, 0, 0) for name in reserved if all(size.stakeholder != name for size in roll))
     return tuple(
         replace(size, seats=size.seats + extra, available=size.available + extra)
-        if (extra := unmet.get(size.stakeholder, 0))
+        if (extra := reserved.get(size.stakeholder, 0))
         else size
         for size in (*roll, *missing)
     )
 
 
-def roles_counted(ctx: CommandContext[UnitOfWork], event: RolesCounted) -> None:
+def update_reserved_votes(ctx: CommandContext[UnitOfWork], event: RolesCounted) -> None:
     """Update the open polls with a new count of role holders.
 
     A poll opens with the latest count, and the count that was requested at its opening corrects it. Later
@@ -53,24 +53,28 @@ def roles_counted(ctx: CommandContext[UnitOfWork], event: RolesCounted) -> None:
     open_polls = list_open_polls(tx, ctx.group.id)
     unseen = role_mappings.count_unseen_voters(tx, ctx.group.id) if open_polls else Counter[str]()
     for poll in open_polls:
-        reserved = ReservedVotes.parse(poll.marks)
-        free = reserved.free
-        if not poll.people and free != unseen and max(event.last_at, ctx.now - RECOUNTED) < poll.opens_at:
+        reserved = ReservedVotes.parse(poll.reserved_votes)
+        free = reserved.unclaimed
+        if (
+            not poll.participant_numbers
+            and free != unseen
+            and max(event.previous_count_at, ctx.now - RECOUNT_PERIOD) < poll.opens_at
+        ):
             difference = {
                 stakeholder: unseen[stakeholder] - free[stakeholder] for stakeholder in free | unseen
             }
-            row = polls.get_row(tx, poll.id)
-            row.roll = roll_as_json(with_unmet(get_roll(poll), difference))
-            row.marks = str(ReservedVotes(unseen))
-            rules = apply_quorum(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
+            row = polls.get_poll_row(tx, poll.id)
+            row.roll_sizes = dump_roll(add_reserved_votes(get_roll(poll), difference))
+            row.reserved_votes = str(ReservedVotes(unseen))
+            rules = apply_quorum(tx, poll, poll.opens_at, poll.closes_at, get_asked_at(poll)).to_json()
             row.rules = json.dumps(rules)
             log_poll_event(ctx, poll, "poll.admitted", None, {"participants": [], "rules": rules})
         elif free - unseen != reserved.lapsed:
-            polls.get_row(tx, poll.id).marks = str(ReservedVotes(free, free - unseen))
-            pending_voters.tell_asker_when_complete(ctx, poll)
+            polls.get_poll_row(tx, poll.id).reserved_votes = str(ReservedVotes(free, free - unseen))
+            pending_voters.notify_proposer_if_complete(ctx, poll)
 
 
-def stakeholder_chosen(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> LazyText | None:
+def move_voter_to_stakeholder(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> LazyText | None:
     """Count a member's votes in open polls for the stakeholder group that they have chosen.
 
     If they were counted in both groups, they use the vote reserved for them in the new one. Return a notice
@@ -78,32 +82,37 @@ def stakeholder_chosen(ctx: CommandContext[UnitOfWork], event: StakeholderChosen
     """
     tx, stakeholder, unchanged = ctx.tx, event.stakeholder, []
     for poll in list_open_polls(tx, ctx.group.id):
-        roll_entry = voter_rolls.by_number(tx, poll.id, event.participant)
-        if roll_entry is None or voter_rolls.seat_on_roll(tx, poll.id, event.participant) is None:
+        roll_entry = voter_rolls.find_by_number(tx, poll.id, event.participant)
+        if (
+            roll_entry is None
+            or voter_rolls.find_voting_membership_id(tx, poll.id, event.participant) is None
+        ):
             continue
         if roll_entry.stakeholder == stakeholder:
             continue
-        is_fixed = poll.people or ctx.group.stage is not GroupStatus.FORMING
-        if is_fixed and event.role not in representation.roles_in(tx, poll.id, roll_entry.number):
+        is_fixed = poll.participant_numbers or ctx.group.status is not GroupStatus.FORMING
+        if is_fixed and event.role not in representation.get_roll_roles(tx, poll.id, roll_entry.number):
             unchanged.append(
                 Text(
                     "{poll} opened before you had this role. There you still represent: {stakeholder}.",
-                    poll=poll.short,
+                    poll=poll.short_id,
                     stakeholder=StakeholderName(roll_entry.stakeholder),
                 )
             )
             continue
-        representation.move(tx, poll.id, event.participant, stakeholder)
-        roll = without_member(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
-        reserved = ReservedVotes.parse(poll.marks)
-        if reserved.free[stakeholder] > role_mappings.count_unseen_voters(tx, poll.group_id).get(
+        representation.set_roll_stakeholder(tx, poll.id, event.participant, stakeholder)
+        roll = shrink_roll(get_roll(poll), roll_entry.stakeholder, available=roll_entry.available)
+        reserved = ReservedVotes.parse(poll.reserved_votes)
+        if reserved.unclaimed[stakeholder] > role_mappings.count_unseen_voters(tx, poll.group_id).get(
             stakeholder, 0
         ):
-            reserved.free[stakeholder] -= 1
-            roll = with_unmet(roll, {stakeholder: -1})
-        roll = with_member(with_unmet(roll, {stakeholder: 0}), stakeholder, available=roll_entry.available)
-        row = polls.get_row(tx, poll.id)
-        row.roll, row.marks = roll_as_json(roll), str(reserved)
+            reserved.unclaimed[stakeholder] -= 1
+            roll = add_reserved_votes(roll, {stakeholder: -1})
+        roll = grow_roll(
+            add_reserved_votes(roll, {stakeholder: 0}), stakeholder, available=roll_entry.available
+        )
+        row = polls.get_poll_row(tx, poll.id)
+        row.roll_sizes, row.reserved_votes = dump_roll(roll), str(reserved)
         facts: dict[str, AuditValue] = {"participant": event.participant, "stakeholder": stakeholder}
         log_poll_event(ctx, poll, "poll.spoke", None, facts)
     return join_lines(*unchanged) if unchanged else None

@@ -23,124 +23,145 @@ from bot.errors import (
 )
 from bot.framework.context import CommandContext
 from bot.framework.params import PersonRef
-from bot.framework.permissions import NOT_LET_IN, membership_required_error, only_roles
-from bot.framework.signature import INEXACT
+from bot.framework.permissions import (
+    AWAITING_APPROVAL,
+    membership_required_error,
+    platform_role_required_error,
+)
+from bot.framework.signature import INEXACT_FLAG
 from bot.i18n import Bold, LazyText, Text
-from bot.i18n.input_words import keyword_set, read_also
+from bot.i18n.input_words import extend_input_languages, keyword_set
 from bot.models import audit_chain
 from bot.models.audit_chain import AuditValue
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Form, Reply
 from bot.models.members import GroupStatus, JoinPolicy, Role
-from bot.models.notifications import invitation
+from bot.models.notifications import render_opt_in_prompt
 from commands.polls import permissions
-from commands.polls.commands import VOTE_JOIN_PROMPT, Vote
-from commands.polls.handlers.opening.method_options import times_as_numbers
+from commands.polls.commands import VOTE_JOIN_PROMPT, CastVote
+from commands.polls.handlers.opening.method_options import replace_times_with_numbers
 from commands.polls.handlers.voting import ballot_forms, item_votes, pending_voters, text_version
-from commands.polls.handlers.voting.ballot_forms import AS_BEFORE, own_choice
-from commands.polls.handlers.voting.eligibility import return_own_place
-from commands.polls.models import CARD, VoteChanged
-from commands.polls.permissions import FINAL_VOTE_NOTICE, not_open, require_can_change_vote, require_open
-from commands.polls.rules.ballots import read_vote, split_vote
+from commands.polls.handlers.voting.ballot_forms import KEEP_CHOICE, get_caller_choice
+from commands.polls.handlers.voting.eligibility import reclaim_own_vote
+from commands.polls.models import CARD_MESSAGE, VoteChanged
+from commands.polls.permissions import (
+    FINAL_VOTE_NOTICE,
+    poll_not_open_error,
+    require_can_change_vote,
+    require_open,
+)
+from commands.polls.rules.ballots import parse_vote, split_vote
 from commands.polls.rules.methods import OBJECT, VotingMethod
-from commands.polls.rules.options import ChoiceFault, InvalidChoiceError
+from commands.polls.rules.options import ChoiceErrorCode, InvalidChoiceError
 from commands.polls.rules.poll_rules import TallyMethod, load_rules
 from commands.polls.views import confirmations
-from commands.polls.views.labels import NOT_ON_ROLL, make_poll_button, vote_button
+from commands.polls.views.labels import NOT_ON_ROLL_NOTICE, make_poll_button, make_vote_button
 from storage import audit
 from storage.account import delivery_log, linking, notifications
 from storage.engine import outbox
 from storage.members import people
-from storage.polls import alternates, ballots, parts, polls, representation, secret_ballots, voter_rolls
+from storage.polls import alternates, ballots, poll_items, polls, representation, secret_ballots, voter_rolls
 from storage.polls.polls import Poll, Voter
-from storage.polls.states import OffReason, PollStatus, Reasons, Visibility
+from storage.polls.states import ExclusionReason, PollStatus, ReasonPolicy, VoteVisibility
 from storage.session import UnitOfWork
 
-TAKE_BACK = "-"
+WITHDRAW_CHOICE = "-"
 """The choice on the button that withdraws a vote. People type `none`, unless that is an option."""
-MOST_ASKED = 5
-_TAKE_BACK = keyword_set(f"{TAKE_BACK} none withdraw")
+MAX_CHOICE_BUTTONS = 5
+_WITHDRAW_KEYWORDS = keyword_set(f"{WITHDRAW_CHOICE} none withdraw")
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_vote_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Build the ballot, after checking that the caller can vote and has seen the current text."""
-    poll: Poll | None = known.get("poll")
+    poll: Poll | None = arguments.get("poll")
     if poll is None:
-        return ballot_forms.window(ctx, known, form)
-    if known.get("for_") is None or ctx.person.gone:
-        _must_have_vote(ctx, poll)
-    if not text_version.is_current(ctx, poll, known.get("read", "")):
-        raise confirmations.has_changed(poll)
-    return text_version.pinned(ballot_forms.window(ctx, known, form), poll)
+        return ballot_forms.build_ballot_form(ctx, arguments, form)
+    if arguments.get("for_") is None or ctx.person_id.is_deactivated:
+        _require_can_vote(ctx, poll)
+    if not text_version.is_current_text(ctx, poll, arguments.get("read", "")):
+        raise confirmations.question_changed_error(poll)
+    return text_version.pin_text_version(ballot_forms.build_ballot_form(ctx, arguments, form), poll)
 
 
-def vote(ctx: CommandContext[UnitOfWork], command: Vote) -> Reply:
+def cast_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
     """Cast, change or withdraw the caller's vote, or enter a vote for another member.
 
     A vote on an outdated text is not counted. A typed vote applies to the current text, so its reply
     repeats the question.
     """
     poll = command.poll
-    if command.for_ is None or ctx.person.gone:
-        _must_have_vote(ctx, poll, command)
-    if not text_version.is_current(ctx, poll, command.read):
+    if command.for_ is None or ctx.person_id.is_deactivated:
+        _require_can_vote(ctx, poll, command)
+    if not text_version.is_current_text(ctx, poll, command.read):
         require_open(poll, ctx.now)
-        edit_notices = text_version.news_of_vote(ctx, poll) if poll.unconfirmed else ()
-        return Reply(confirmations.asked_anew(poll, edit_notices), ErrorCode.CONFLICT)
-    reply = _vote(ctx, command) if command.for_ is None else _vote_for_member(ctx, command, command.for_)
-    if command.place and (next_page_prompt := ballot_forms.next_page(poll, command.place)):
+        edit_notices = text_version.describe_edits_since_vote(ctx, poll) if poll.has_outdated_vote else ()
+        return Reply(confirmations.render_revote_prompt(poll, edit_notices), ErrorCode.CONFLICT)
+    reply = (
+        _cast_own_vote(ctx, command) if command.for_ is None else _vote_for_member(ctx, command, command.for_)
+    )
+    if command.place and (next_page_prompt := ballot_forms.render_next_page_prompt(poll, command.place)):
         reply = replace(reply, blocks=(*reply.blocks, *next_page_prompt))
-    if command.read == poll.digest or _takes_back(poll, command.choice):
+    if command.read == poll.digest or _is_withdrawal(poll, command.choice):
         return reply
-    return replace(reply, blocks=confirmations.with_question(poll, reply.blocks))
+    return replace(reply, blocks=confirmations.append_question_footnote(poll, reply.blocks))
 
 
-def _vote(ctx: CommandContext[UnitOfWork], command: Vote) -> Reply:
-    poll, languages = command.poll, text_version.languages(ctx)
-    if poll.place is None:  # The caller is away but votes anyway.
-        poll = return_own_place(ctx, poll)
+def _cast_own_vote(ctx: CommandContext[UnitOfWork], command: CastVote) -> Reply:
+    poll, languages = command.poll, text_version.list_reading_languages(ctx)
+    if poll.voter is None:  # The caller is away but votes anyway.
+        poll = reclaim_own_vote(ctx, poll)
         command = replace(command, poll=poll)
-    voter, shared = poll.place, poll.shared
+    voter, shared = poll.voter, poll.shared
     assert voter is not None, "the vote was just returned from the alternate"
     assert shared is not None, "the poll is stored"
-    if _takes_back(poll, command.choice):
-        return _take_back(ctx, poll, voter)
-    if poll.parts:
+    if _is_withdrawal(poll, command.choice):
+        return _withdraw_vote(ctx, poll, voter)
+    if poll.item_count:
         if not command.reason:
-            _must_have_reason(poll, "")
+            _require_reason_optional(poll, "")
         own_voter = replace(voter, entered_by=0)
-        reply = item_votes.vote(ctx, poll, own_voter, command.choice, command.reason, languages)
-        pending_voters.tell_asker_when_complete(ctx, poll)
+        reply = item_votes.vote_on_items(ctx, poll, own_voter, command.choice, command.reason, languages)
+        pending_voters.notify_proposer_if_complete(ctx, poll)
         return reply
-    choice, reason, duplicate = _read_choice(ctx, command)
-    if poll.visibility == Visibility.SECRET:
+    choice, reason, duplicate = _parse_ballot(ctx, command)
+    if poll.visibility == VoteVisibility.SECRET:
         return _vote_secretly(ctx, poll, voter, choice, reason)
     if choice == voter.choice and not reason:
         reason = voter.reason  # Confirming a vote or clicking again keeps the reason.
     if not reason:
-        _must_have_reason(poll, choice)
-    previous = voter.choice if poll.voted and voter.choice else ""
-    is_up_to_date = voter.digest == poll.digests.of_voter(languages) and not (
+        _require_reason_optional(poll, choice)
+    previous = voter.choice if poll.has_voted and voter.choice else ""
+    is_up_to_date = voter.digest == poll.digests.get_voter_digest(languages) and not (
         voter.entered_by or voter.changed_seq
     )
     if is_up_to_date and (choice, reason) == (previous, voter.reason):
-        return confirmations.voted(shared, choice, previous, reason)  # The same vote is already stored.
-    objection = _cast(ctx, poll, voter, choice, reason, languages)
+        return confirmations.make_vote_reply(
+            shared, choice, previous, reason
+        )  # The same vote is already stored.
+    objection = _record_vote(ctx, poll, voter, choice, reason, languages)
     if choice == previous and objection is None and reason != voter.reason:
-        return Reply(confirmations.saved(reason), otherwise=confirmations.take_back(poll))
-    by_role = ctx.membership_or_none is not None and bool(ctx.membership.held_by) and not previous
-    stakeholder = voter_rolls.stakeholder_of(ctx.tx, poll.id, voter.seat_id) if by_role else ""
-    reply = confirmations.voted(shared, choice, previous, reason, duplicate, objection, stakeholder)
-    if stakeholder and (other_mappings := representation.choices(ctx.tx, ctx.group.id, ctx.membership.id)):
-        reply = replace(reply, blocks=(*reply.blocks, confirmations.speak_for(ctx.group.id, other_mappings)))
-    opt_in = _invitation(ctx)
+        return Reply(
+            confirmations.render_saved_reason(reason),
+            undo_button=confirmations.make_withdraw_vote_button(poll),
+        )
+    by_role = ctx.membership_or_none is not None and bool(ctx.membership.platform_role_id) and not previous
+    stakeholder = voter_rolls.get_stakeholder(ctx.tx, poll.id, voter.membership_id) if by_role else ""
+    reply = confirmations.make_vote_reply(shared, choice, previous, reason, duplicate, objection, stakeholder)
+    if stakeholder and (
+        other_mappings := representation.list_other_mappings(ctx.tx, ctx.group.id, ctx.membership.id)
+    ):
+        reply = replace(
+            reply,
+            blocks=(*reply.blocks, confirmations.render_stakeholder_buttons(ctx.group.id, other_mappings)),
+        )
+    opt_in = _render_opt_in(ctx)
     return replace(reply, blocks=(*reply.blocks, *opt_in)) if opt_in else reply
 
 
 def store_vote(
     ctx: CommandContext[UnitOfWork],
     poll: Poll,
-    place: Voter,
+    voter: Voter,
     choice: str,
     reason: str,
     languages: Sequence[str],
@@ -152,102 +173,112 @@ def store_vote(
     """
     tx, salts = ctx.tx, (ctx.generate_key(), ctx.generate_key() if reason else "")
     vote, salted_reason = (salts[0], choice), (salts[1], reason)
-    ballots.cast(
-        tx, poll.id, place.seat_id, poll.digests.of_voter(languages), vote, salted_reason, entered_by
+    ballots.cast_ballot(
+        tx,
+        poll.id,
+        voter.membership_id,
+        poll.digests.get_voter_digest(languages),
+        vote,
+        salted_reason,
+        entered_by,
     )
     facts: dict[str, AuditValue] = {
         "digest": poll.digest,
-        "choice": audit_chain.salted_hash(salts[0], "choice", choice),
+        "choice": audit_chain.hash_personal_value(salts[0], "choice", choice),
     }
     if reason:
-        facts["reason"] = audit_chain.salted_hash(salts[1], "reason", reason)
+        facts["reason"] = audit_chain.hash_personal_value(salts[1], "reason", reason)
     if entered_by:
-        facts["for"] = place.number
-    kind, actor = ("ballot.entered", entered_by) if entered_by else ("ballot.cast", place.number)
-    audit.append_entry(tx, poll.group_id, kind, ctx.now, by=actor, subject=poll.short, facts=facts)
-    if poll.part_of is not None:
-        item_votes.after_vote_on_part(ctx, poll, replace(place, entered_by=entered_by), languages)
+        facts["for"] = voter.number
+    kind, actor = ("ballot.entered", entered_by) if entered_by else ("ballot.cast", voter.number)
+    audit.append_entry(tx, poll.group_id, kind, ctx.now, actor=actor, subject=poll.short_id, facts=facts)
+    if poll.parent_id is not None:
+        item_votes.update_parent_after_vote(ctx, poll, replace(voter, entered_by=entered_by), languages)
 
 
-def _cast(
+def _record_vote(
     ctx: CommandContext[UnitOfWork],
     poll: Poll,
-    place: Voter,
+    voter: Voter,
     choice: str,
     reason: str,
     languages: Sequence[str],
     entered_by: int = 0,
 ) -> LazyText | None:
     """Store a vote and update what depends on it. Return any notice about the voter's objection."""
-    item_votes.must_be_free_to_grade(ctx.tx, poll, place)
-    store_vote(ctx, poll, place, choice, reason, languages, entered_by)
-    outbox.refresh_cards(ctx.tx, CARD, poll.key)
-    if not poll.voted:
-        pending_voters.tell_asker_when_complete(
-            ctx, polls.get_parent_poll(ctx.tx, poll) if poll.part_of else poll
+    item_votes.check_scoring_conflicts(ctx.tx, poll, voter)
+    store_vote(ctx, poll, voter, choice, reason, languages, entered_by)
+    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, poll.key)
+    if not poll.has_voted:
+        pending_voters.notify_proposer_if_complete(
+            ctx, polls.get_parent_poll(ctx.tx, poll) if poll.parent_id else poll
         )
-    allows_objection = OBJECT in VotingMethod(poll.method).traits.answers
-    return report_objection(ctx, poll, place, choice, reason) if allows_objection else None
+    allows_objection = OBJECT in VotingMethod(poll.method).traits.choices
+    return report_objection(ctx, poll, voter, choice, reason) if allows_objection else None
 
 
-def _vote_for_member(ctx: CommandContext[UnitOfWork], command: Vote, whose: PersonRef) -> Reply:
+def _vote_for_member(ctx: CommandContext[UnitOfWork], command: CastVote, member: PersonRef) -> Reply:
     """Enter, as a facilitator, a vote that came by phone or email. The member is notified and can change it."""
     membership, tx = ctx.membership_or_none, ctx.tx
-    if membership is None or membership.acts_as.rank < Role.FACILITATOR.rank:
+    if membership is None or membership.effective_role.rank < Role.FACILITATOR.rank:
         raise permission_denied(Text("Only facilitators can enter a vote for somebody else."))
-    poll = polls.find_in_any_group(tx, command.poll.key, whose.person_id)
+    poll = polls.find_in_any_group(tx, command.poll.key, member.person_id)
     assert poll is not None, "a poll is never deleted"
     require_open(poll, ctx.now)
-    if poll.visibility == Visibility.SECRET:
+    if poll.visibility == VoteVisibility.SECRET:
         raise permission_denied(Text("This ballot is secret, so everybody votes for themselves."))
-    if poll.people:
+    if poll.participant_numbers:
         raise permission_denied(Text("This poll is about people, so everybody votes for themselves."))
-    if poll.place is None or whose.person_id is None:
-        raise permission_denied(Text("{name} cannot vote on this poll.", name=whose.name))
-    accounts = linking.list_accounts(tx, whose.person_id)
+    if poll.voter is None or member.person_id is None:
+        raise permission_denied(Text("{name} cannot vote on this poll.", name=member.name))
+    accounts = linking.list_accounts(tx, member.person_id)
     if any(not account.is_email for account in accounts):
-        raise permission_denied(Text("{name} has an account in a chat, and votes there.", name=whose.name))
-    if poll.place.choice is not None and not poll.place.entered_by:
+        raise permission_denied(Text("{name} has an account in a chat, and votes there.", name=member.name))
+    if poll.voter.choice is not None and not poll.voter.entered_by:
         raise permission_denied(
-            Text("{name} has voted already. Nobody else can change that.", name=whose.name)
+            Text("{name} has voted already. Nobody else can change that.", name=member.name)
         )
-    person = people.find_person(tx, whose.person_id)
+    person = people.find_person(tx, member.person_id)
     languages = (person.language if person and person.language else ctx.group.language,)
-    if poll.parts:
-        member_voter = replace(poll.place, entered_by=membership.number)
-        item_votes.vote(ctx, poll, member_voter, command.choice, command.reason, languages)
+    if poll.item_count:
+        member_voter = replace(poll.voter, entered_by=membership.number)
+        item_votes.vote_on_items(ctx, poll, member_voter, command.choice, command.reason, languages)
         entered = polls.find_voter(tx, poll.id, member_voter.number)
         names_items = any(map(str.isdecimal, command.choice))
-        choice = item_votes.BY_PART if names_items or not entered else entered.choice or item_votes.BY_PART
+        choice = (
+            item_votes.PER_ITEM_CHOICE
+            if names_items or not entered
+            else entered.choice or item_votes.PER_ITEM_CHOICE
+        )
     else:
-        choice, reason, _ = _read_choice(ctx, replace(command, poll=poll))
+        choice, reason, _ = _parse_ballot(ctx, replace(command, poll=poll))
         if not reason:
-            _must_have_reason(poll, choice)
-        _cast(ctx, poll, poll.place, choice, reason, languages, membership.number)
-    delivery_log.wake(tx, whose.person_id, ctx.now)
-    return Reply(confirmations.entered(poll, whose.name, choice, has_address=bool(accounts)))
+            _require_reason_optional(poll, choice)
+        _record_vote(ctx, poll, poll.voter, choice, reason, languages, membership.number)
+    delivery_log.wake_planner(tx, member.person_id, ctx.now)
+    return Reply(confirmations.render_vote_entered(poll, member.name, choice, has_address=bool(accounts)))
 
 
-def _invitation(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
+def _render_opt_in(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
     """Render the offer of private messages that follows a first vote, on platforms that require an opt-in."""
-    if ctx.person.id is None or not ctx.tx.capabilities.get(ctx.account).requires_opt_in:
+    if ctx.person_id.id is None or not ctx.tx.capabilities.get(ctx.account).requires_opt_in:
         return ()
-    frequency = notifications.invite(ctx.tx, ctx.person.id)
-    return invitation(frequency) if frequency else ()
+    frequency = notifications.request_opt_in(ctx.tx, ctx.person_id.id)
+    return render_opt_in_prompt(frequency) if frequency else ()
 
 
 def report_objection(
-    ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
+    ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter, choice: str, reason: str
 ) -> LazyText | None:
     """Emit `VoteChanged`, so that the vote raises or withdraws an objection. Return any notice for the voter."""
-    old_objection = place.reason if place.choice == OBJECT else None
+    old_objection = voter.reason if voter.choice == OBJECT else None
     new_objection = reason if choice == OBJECT else None
-    replies = ctx.emit(VoteChanged(poll, place.number, old_objection, new_objection))
+    replies = ctx.emit(VoteChanged(poll, voter.number, old_objection, new_objection))
     return replies[0] if replies else None
 
 
 def _vote_secretly(
-    ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, choice: str, reason: str
+    ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter, choice: str, reason: str
 ) -> Reply:
     """Cast a secret ballot. No audit entry, draft or stored reply may reveal the choice."""
     if reason:
@@ -256,174 +287,186 @@ def _vote_secretly(
             ErrorCode.MALFORMED,
         )
     is_final = ctx.auth is AuthLevel.DELEGATED
-    secret_ballots.cast(ctx.tx, poll.id, place.seat_id, choice, ctx.generate_key(), is_final=is_final)
-    outbox.refresh_cards(ctx.tx, CARD, poll.key)
-    if not poll.voted:
-        pending_voters.tell_asker_when_complete(ctx, poll)
+    secret_ballots.cast_secret_ballot(
+        ctx.tx, poll.id, voter.membership_id, choice, ctx.generate_key(), is_final=is_final
+    )
+    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, poll.key)
+    if not poll.has_voted:
+        pending_voters.notify_proposer_if_complete(ctx, poll)
     if is_final:
         return Reply(
-            (*confirmations.voted_secretly(poll, ""), Paragraph(FINAL_VOTE_NOTICE)),
-            brief=confirmations.brief(poll, choice),
+            (*confirmations.render_secret_vote_counted(poll, ""), Paragraph(FINAL_VOTE_NOTICE)),
+            summary_line=confirmations.format_vote_summary(poll, choice),
         )
     return Reply(
-        (*confirmations.voted_secretly(poll, choice), *_invitation(ctx)),
-        instead=confirmations.voted_secretly(poll, ""),
-        brief=confirmations.brief(poll, choice),
-        otherwise=confirmations.take_back(poll),
+        (*confirmations.render_secret_vote_counted(poll, choice), *_render_opt_in(ctx)),
+        stored_blocks=confirmations.render_secret_vote_counted(poll, ""),
+        summary_line=confirmations.format_vote_summary(poll, choice),
+        undo_button=confirmations.make_withdraw_vote_button(poll),
     )
 
 
 # Withdrawing a vote
 
 
-def _takes_back(poll: Poll, typed: str) -> bool:
-    if typed in VotingMethod(poll.method).traits.answers or typed.casefold() not in _TAKE_BACK:
+def _is_withdrawal(poll: Poll, raw: str) -> bool:
+    if raw in VotingMethod(poll.method).traits.choices or raw.casefold() not in _WITHDRAW_KEYWORDS:
         return False
     try:
-        read_vote(load_rules(poll.rules), poll.options, typed)
+        parse_vote(load_rules(poll.rules), poll.options, raw)
     except InvalidChoiceError:
         return True
     return False
 
 
-def _take_back(ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter) -> Reply:
-    if place.choice is None and not place.voted_secretly:
+def _withdraw_vote(ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter) -> Reply:
+    if voter.choice is None and not voter.voted_secretly:
         raise CommandError(Text("You have not voted on this yet."))
-    remove_vote(ctx, poll, place, "ballot.withdrawn")
-    outbox.refresh_cards(ctx.tx, CARD, poll.key)
-    reply = report_objection(ctx, poll, place, "", "") if place.choice == OBJECT else None
-    return Reply(confirmations.taken_back(poll, reply))
+    remove_vote(ctx, poll, voter, "ballot.withdrawn")
+    outbox.refresh_cards(ctx.tx, CARD_MESSAGE, poll.key)
+    reply = report_objection(ctx, poll, voter, "", "") if voter.choice == OBJECT else None
+    return Reply(confirmations.render_vote_withdrawn(poll, reply))
 
 
-def remove_vote(ctx: CommandContext[UnitOfWork], poll: Poll, place: Voter, entry: str) -> None:
+def remove_vote(ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter, audit_kind: str) -> None:
     """Remove a voter's ballot, if there is one.
 
     Removing a secret ballot leaves no audit entry, which would reveal that there was one.
     """
     # The voter may need a reminder again.
-    delivery_log.wake_participants(ctx.tx, poll.group_id, [place.number], ctx.now)
-    if place.voted_secretly:
-        secret_ballots.remove(ctx.tx, poll.id, place.seat_id)
-    elif place.choice is not None:
-        ballots.remove(ctx.tx, poll.id, place.seat_id)
-        audit.append_entry(ctx.tx, poll.group_id, entry, ctx.now, by=place.number, subject=poll.short)
-        if poll.parts:
-            parts.take_back(ctx.tx, poll.id, place.seat_id, OBJECT)
-        if poll.part_of is not None:
-            item_votes.after_vote_on_part(ctx, poll, place)
+    delivery_log.wake_participants(ctx.tx, poll.group_id, [voter.number], ctx.now)
+    if voter.voted_secretly:
+        secret_ballots.delete_secret_ballot(ctx.tx, poll.id, voter.membership_id)
+    elif voter.choice is not None:
+        ballots.delete_ballot(ctx.tx, poll.id, voter.membership_id)
+        audit.append_entry(
+            ctx.tx, poll.group_id, audit_kind, ctx.now, actor=voter.number, subject=poll.short_id
+        )
+        if poll.item_count:
+            poll_items.delete_voter_ballots(ctx.tx, poll.id, voter.membership_id, OBJECT)
+        if poll.parent_id is not None:
+            item_votes.update_parent_after_vote(ctx, poll, voter)
 
 
 # Eligibility
 
 
-def _must_have_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None = None) -> None:
+def _require_can_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: CastVote | None = None) -> None:
     """Check that a poll is open and the caller can vote in it.
 
     An absent member can vote even if an alternate has replaced them. `command` is the vote, if one was
     already given.
     """
     if poll.state != PollStatus.OPEN or ctx.now >= poll.closes_at:
-        raise not_open(poll)
+        raise poll_not_open_error(poll)
     require_can_change_vote(ctx, poll)
-    if poll.place is not None:
+    if poll.voter is not None:
         return
-    permissions.must_take_votes(poll)
-    non_voter = None if ctx.person.id is None else alternates.non_voter(ctx.tx, poll.id, ctx.person.id)
-    if non_voter is not None and non_voter.off == OffReason.RECUSED:
-        raise permission_denied(STEPPED_ASIDE)
-    if non_voter is None or non_voter.off != OffReason.AWAY:
-        raise _no_vote(ctx, poll, command)
+    permissions.require_takes_votes(poll)
+    non_voter = (
+        None if ctx.person_id.id is None else alternates.find_non_voter(ctx.tx, poll.id, ctx.person_id.id)
+    )
+    if non_voter is not None and non_voter.exclusion == ExclusionReason.RECUSED:
+        raise permission_denied(RECUSED_NOTICE)
+    if non_voter is None or non_voter.exclusion != ExclusionReason.AWAY:
+        raise _ineligible_error(ctx, poll, command)
 
 
-STEPPED_ASIDE = Text("You gave up your vote on this. That cannot be undone.")
+RECUSED_NOTICE = Text("You gave up your vote on this. That cannot be undone.")
 
 
-def _no_vote(ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None) -> CommandError:
-    if ctx.person.gone:
-        return membership_required_error(ctx, Vote)
+def _ineligible_error(ctx: CommandContext[UnitOfWork], poll: Poll, command: CastVote | None) -> CommandError:
+    if ctx.person_id.is_deactivated:
+        return membership_required_error(ctx, CastVote)
     if (
-        poll.people
+        poll.participant_numbers
         and ctx.membership_or_none is not None
-        and ctx.membership.votes
+        and ctx.membership.can_vote
         and ctx.membership.role is not Role.OBSERVER
     ):
         return permission_denied(
-            NOT_ON_ROLL, make_poll_button(poll, Text("See voters"), "poll show", part="voters")
+            NOT_ON_ROLL_NOTICE, make_poll_button(poll, Text("See voters"), "poll show", part="voters")
         )
-    if ctx.membership_or_none is None and ctx.group.joining is JoinPolicy.ROLES:
-        return only_roles(ctx)
-    if ctx.membership_or_none is None and ctx.group.stage is GroupStatus.FORMING and not poll.people:
+    if ctx.membership_or_none is None and ctx.group.join_policy is JoinPolicy.ROLES:
+        return platform_role_required_error(ctx)
+    if (
+        ctx.membership_or_none is None
+        and ctx.group.status is GroupStatus.FORMING
+        and not poll.participant_numbers
+    ):
         # While a group is forming, a new member can vote in polls that are already open.
-        return _join_by_vote(ctx, poll, command)
-    if ctx.person.waits:
-        return permission_denied(NOT_LET_IN)
+        return _join_to_vote_error(ctx, poll, command)
+    if ctx.person_id.is_pending:
+        return permission_denied(AWAITING_APPROVAL)
     if ctx.membership_or_none is None:
         join = blocks.make_button(Text("Join for the next one"), "member join", poll.group_id)
         return permission_denied(Text("This poll opened before you joined."), join)
     comment = make_poll_button(poll, Text("Add a comment"), "objection raise", kind="comment")
-    status = ctx.request.known.sighting
-    if status is not None and status.since is not None and status.since > poll.opens_at:
+    status = ctx.request.platform_info.member_status
+    if status is not None and status.joined_at is not None and status.joined_at > poll.opens_at:
         return permission_denied(Text("You came after this poll opened, so you cannot vote on it."), comment)
-    if ctx.membership.acts_as is Role.OBSERVER:
+    if ctx.membership.effective_role is Role.OBSERVER:
         return permission_denied(Text("Observers cannot vote. You can add a comment."), comment)
-    if not ctx.membership.votes:
+    if not ctx.membership.can_vote:
         return permission_denied(Text("You have no vote in this group. You can add a comment."), comment)
     return permission_denied(Text("This poll opened before you joined, so you cannot vote on it."), comment)
 
 
-def _join_by_vote(
-    ctx: CommandContext[UnitOfWork], poll: Poll, command: Vote | None
+def _join_to_vote_error(
+    ctx: CommandContext[UnitOfWork], poll: Poll, command: CastVote | None
 ) -> MembershipRequiredError:
     """Return the error that offers to join the group, after which the vote counts.
 
     A secret vote is never stored in the meantime.
     """
-    is_secret, text = poll.visibility == Visibility.SECRET, VOTE_JOIN_PROMPT.refusal
-    if ctx.person.waits:
-        text = NOT_LET_IN
-    elif command is not None and not poll.parts and not _takes_back(poll, command.choice):
+    is_secret, text = poll.visibility == VoteVisibility.SECRET, VOTE_JOIN_PROMPT.reason
+    if ctx.person_id.is_pending:
+        text = AWAITING_APPROVAL
+    elif command is not None and not poll.item_count and not _is_withdrawal(poll, command.choice):
         with suppress(FormRequired):  # Only members get a ballot.
-            choice = confirmations.vote_in_words(poll, _read_choice(ctx, command)[0])
+            choice = confirmations.format_vote(poll, _parse_ballot(ctx, command)[0])
             text = Text("{vote}", vote=Bold(Text("You vote {choice}.", choice=choice)))
     return MembershipRequiredError(
-        text, until=poll.closes_at, is_secret=is_secret, carries=(("read", poll.digest),)
+        text, until=poll.closes_at, is_secret=is_secret, hidden_values=(("read", poll.digest),)
     )
 
 
 # Parsing the choice
 
 
-def can_vote(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
+def can_cast_choice(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
     """Return whether the caller can vote in a poll and any choice that they typed fits it, as in `/vote Rome`."""
-    raw = ctx.request.given.get("choice", "")
-    if not permissions.can_vote(ctx, poll) or not raw or raw.casefold() in _TAKE_BACK:
+    raw = ctx.request.arguments.get("choice", "")
+    if not permissions.can_vote(ctx, poll) or not raw or raw.casefold() in _WITHDRAW_KEYWORDS:
         return permissions.can_vote(ctx, poll)
     return bool(split_vote(load_rules(poll.rules), poll.options, raw)[0])
 
 
-def _read_choice(ctx: CommandContext[UnitOfWork], command: Vote) -> tuple[str, str, str]:
+def _parse_ballot(ctx: CommandContext[UnitOfWork], command: CastVote) -> tuple[str, str, str]:
     """Return the choice in stored form, the reason, and any option that was named twice."""
     poll, raw, reason = command.poll, command.choice, command.reason
-    previous = own_choice(ctx, poll) if raw == AS_BEFORE or command.place else ""
-    if raw == AS_BEFORE and previous:
+    previous = get_caller_choice(ctx, poll) if raw == KEEP_CHOICE or command.place else ""
+    if raw == KEEP_CHOICE and previous:
         return previous, reason, ""
     rules = load_rules(poll.rules)
     if rules.method is VotingMethod.AVAILABILITY:
-        raw = times_as_numbers(ctx, poll.options, raw)
+        raw = replace_times_with_numbers(ctx, poll.options, raw)
     try:
-        choice, duplicate = read_vote(rules, poll.options, raw, previous, command.place)
+        choice, duplicate = parse_vote(rules, poll.options, raw, previous, command.place)
     except InvalidChoiceError as error:
-        if read_also(raw):  # Retry in another language, as for `me abstengo` in an English group.
-            return _read_choice(ctx, command)
-        raise _reject_choice(ctx, command, error) from None
+        if extend_input_languages(
+            raw
+        ):  # Retry in another language, as for `me abstengo` in an English group.
+            return _parse_ballot(ctx, command)
+        raise _invalid_choice_error(ctx, command, error) from None
     if rules.method is VotingMethod.SCORE and command.place:
-        choice = ballot_forms.with_other_pages(poll, choice, previous, command.place)
+        choice = ballot_forms.merge_score_pages(poll, choice, previous, command.place)
     if "=" in choice and rules.counting is TallyMethod.SCOTTISH_STV:
-        raise _one_at_each_place(poll, choice)
+        raise _equal_ranks_error(poll, choice)
     return choice, reason, duplicate
 
 
-def _one_at_each_place(poll: Poll, choice: str) -> CommandError:
+def _equal_ranks_error(poll: Poll, choice: str) -> CommandError:
     """Return the error that asks which tied option comes first, for a count that allows no equal ranks."""
     tiers = [tier.split("=") for tier in choice.split(">")]
     rank = next(rank for rank, tier in enumerate(tiers) if len(tier) > 1)
@@ -432,28 +475,32 @@ def _one_at_each_place(poll: Poll, choice: str) -> CommandError:
     for first in tiers[rank]:
         rest = [pick for pick in tiers[rank] if pick != first]
         ranking = ">".join(map("=".join, (*tiers[:rank], [first], rest, *tiers[rank + 1 :])))
-        buttons.append(vote_button(poll, confirmations.vote_in_words(poll, first), choice=ranking))
+        buttons.append(make_vote_button(poll, confirmations.format_vote(poll, first), choice=ranking))
     text = Text("One answer at each place. {asked}", asked=question)
-    return CommandError(text, ErrorCode.INCOMPLETE, buttons=tuple(buttons[:MOST_ASKED]))
+    return CommandError(text, ErrorCode.INCOMPLETE, buttons=tuple(buttons[:MAX_CHOICE_BUTTONS]))
 
 
-def _reject_choice(ctx: CommandContext[UnitOfWork], command: Vote, error: InvalidChoiceError) -> Exception:
+def _invalid_choice_error(
+    ctx: CommandContext[UnitOfWork], command: CastVote, error: InvalidChoiceError
+) -> Exception:
     """Return what to raise for a text that is not a vote. `/vote no it is late` is offered as a vote and a reason."""
     poll, text = command.poll, confirmations.explain_invalid_choice(command.poll, error)
-    if poll.visibility == Visibility.SECRET:  # Nothing may store or repeat what was typed.
+    if poll.visibility == VoteVisibility.SECRET:  # Nothing may store or repeat what was typed.
         return (
-            permissions.reject_choice(ctx, text) if ctx.is_typed else CommandError(text, ErrorCode.MALFORMED)
+            permissions.invalid_vote_error(ctx, text)
+            if ctx.is_typed
+            else CommandError(text, ErrorCode.MALFORMED)
         )
     choice, rest = split_vote(load_rules(poll.rules), poll.options, command.choice)
-    if ctx.is_typed and choice and rest and error.fault is ChoiceFault.UNKNOWN:
+    if ctx.is_typed and choice and rest and error.code is ChoiceErrorCode.UNKNOWN:
         reason = f"{rest} {command.reason}".strip()
-        return FormRequired(Vote.path, {"choice": choice, "reason": reason, INEXACT: "yes"})
-    return permissions.reject_choice(ctx, text)
+        return FormRequired(CastVote.path, {"choice": choice, "reason": reason, INEXACT_FLAG: "yes"})
+    return permissions.invalid_vote_error(ctx, text)
 
 
-def _must_have_reason(poll: Poll, choice: str) -> None:
+def _require_reason_optional(poll: Poll, choice: str) -> None:
     """Check that a vote may be cast without a reason."""
     if choice == OBJECT:
         raise invalid_argument("reason", Text("What would go wrong? An objection needs its reason."))
-    if poll.reasons == Reasons.REQUIRED:
+    if poll.reasons == ReasonPolicy.REQUIRED:
         raise invalid_argument("reason", Text("The rules ask for a reason with each vote."))

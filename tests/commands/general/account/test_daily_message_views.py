@@ -2,34 +2,36 @@
 
 from __future__ import annotations
 
-from bot.models.notifications import NotificationSchedule, invitation
+from bot.models.notifications import NotificationSchedule, render_opt_in_prompt
 from commands.general.account.views import inbox as views
 from tests.support import expected_views
-from tests.support.expected_views import as_in_book
+from tests.support.expected_views import assert_matches_view
 from tests.support.sample_inbox_items import ACTION, GROUP, POLL, TURN, VALUES
 
 
-def test_three_things_stand_in_one_message() -> None:
-    as_in_book("daily", views.daily([POLL, ACTION, TURN], GROUP, has_foot=True), **VALUES)
+def test_message_with_three_items_matches_expected_view() -> None:
+    assert_matches_view(
+        "daily", views.render_daily_blocks([POLL, ACTION, TURN], GROUP, has_footer=True), **VALUES
+    )
 
 
-def test_one_thing_needs_no_heading() -> None:
+def test_message_with_one_item_has_no_heading() -> None:
     assert (
-        expected_views.written(views.daily([ACTION], GROUP, has_foot=True))[0]
+        expected_views.render_notation(views.render_daily_blocks([ACTION], GROUP, has_footer=True))[0]
         == "**Book the room in Nairobi** was due Fri 27 Nov."
     )
-    assert views.push([ACTION]) is None
+    assert views.format_push_text([ACTION]) is None
 
 
-def test_five_things_have_buttons_and_the_others_are_named() -> None:
-    lines = expected_views.written(views.daily([POLL] * 7, GROUP, has_foot=True))
+def test_only_the_first_five_items_have_buttons() -> None:
+    lines = expected_views.render_notation(views.render_daily_blocks([POLL] * 7, GROUP, has_footer=True))
     assert lines[0] == "# 7 things wait for you"
     assert (lines.count(lines[1]), lines.count(lines[2])) == (7, 5)
     assert lines[-3:] == ["[Open inbox]", f"-# {GROUP}", "[Settings]"]
 
 
-def test_who_has_voted_on_discord_is_asked_for_messages_first() -> None:
-    assert expected_views.written(invitation(NotificationSchedule("Africa/Nairobi"))) == [
+def test_invitation_asks_for_consent_to_daily_messages() -> None:
+    assert expected_views.render_notation(render_opt_in_prompt(NotificationSchedule("Africa/Nairobi"))) == [
         "Do you want one message a day, at 9:00 in Nairobi, when something waits for you?",
         "[Yes, message me] [Other time] [No]",
     ]

@@ -1,140 +1,143 @@
 """Personal commands: the inbox, help and settings."""
 
 from __future__ import annotations
+
 import re
+
 import pytest
+
 from bot.errors import ErrorCode
 from commands import FEATURES
-from commands.general.account.views.help_topics import GLOSSARY
+from commands.general.account.views.help_topics import HELP_TERMS
 from tests.support.harness import World
-from tests.support.snapshot import played_once
+from tests.support.snapshot import cached_setup
 
-TYPED = [
+USER_COMMANDS = [
     handler.command
     for feature in FEATURES
     for handler in feature.commands
-    if handler.command.permission.of_people
+    if handler.command.permission.is_for_users
 ]
 
 
-@played_once
-async def tea(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea WG"')
-    await ben.says("/member join government")
+@cached_setup
+async def create_group_with_ben(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea WG"')
+    await ben.send("/member join government")
 
 
 # Inbox
 
 
-async def test_the_inbox_shows_every_group_wherever_one_asks(world: World) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    await ben.says('/group create "Coffee"', "#coffee")
+async def test_inbox_shows_all_groups_in_any_channel(world: World) -> None:
+    await create_group_with_ben(world)
+    ben = world.get_actor("ben")
+    await ben.send('/group create "Coffee"', "#coffee")
     for response in (
-        await ben.says("/me"),
-        await ben.says("/inbox", "#elsewhere"),
-        await ben.whispers("/wg"),
+        await ben.send("/me"),
+        await ben.send("/inbox", "#elsewhere"),
+        await ben.send_dm("/wg"),
     ):
         assert "Tea WG" in response.text
         assert "Coffee" in response.text
     # The current channel's group comes first.
-    assert (text := (await ben.says("/me", "#coffee")).text).index("Coffee") < text.index("Tea WG")
+    assert (text := (await ben.send("/me", "#coffee")).text).index("Coffee") < text.index("Tea WG")
 
 
-async def test_who_has_no_seat_in_the_group_of_a_channel_can_take_one_at_once(world: World) -> None:
-    await tea(world)
-    cleo = world.person("cleo")
-    await cleo.says("/me")
-    response = await cleo.presses("Join")
+async def test_inbox_offers_a_non_member_to_join_the_channels_group(world: World) -> None:
+    await create_group_with_ben(world)
+    cleo = world.get_actor("cleo")
+    await cleo.send("/me")
+    response = await cleo.click("Join")
     assert "Tea WG" in response.text or "stakeholder" in response.text
 
 
 # Help
 
 
-NOUNS = sorted({command.path.partition(" ")[0] for command in TYPED})
+NOUNS = sorted({command.path.partition(" ")[0] for command in USER_COMMANDS})
 
 
-async def test_a_topic_has_sixty_words_at_most_and_an_example(world: World) -> None:
-    for topic in (*NOUNS, *(term.named("en") for term in GLOSSARY)):
-        response = await world.person("ana").says(f"/help {topic}")
+async def test_help_topic_has_at_most_sixty_words_and_an_example(world: World) -> None:
+    for topic in (*NOUNS, *(term.translate_word("en") for term in HELP_TERMS)):
+        response = await world.get_actor("ana").send(f"/help {topic}")
         assert response.ok, topic
         assert len(re.findall(r"[^\W_][\w’'-]*", response.text)) <= 60, response.text
         assert any(line.startswith("For example: /") for line in response.text.splitlines()), response.text
-        for command in TYPED if topic in NOUNS else ():
+        for command in USER_COMMANDS if topic in NOUNS else ():
             noun, _, verb = command.path.partition(" ")
             assert noun != topic or verb in response.text
 
 
-async def test_every_command_has_a_page_of_its_own(world: World) -> None:
-    for command in TYPED:
-        response = await world.person("ana").says(f"/help {command.path}")
+async def test_every_command_has_a_help_page(world: World) -> None:
+    for command in USER_COMMANDS:
+        response = await world.get_actor("ana").send(f"/help {command.path}")
         assert response.ok, command.path
         assert response.text.startswith(f"/{command.get_slash_name() or command.path}")
         assert len(response.text.splitlines()) <= 12, response.text
 
 
-async def test_commands_of_the_clock_are_nobodys_business(world: World) -> None:
-    aliases = {name for command in TYPED for name in command.aliases}
+async def test_system_commands_have_no_help_page(world: World) -> None:
+    aliases = {name for command in USER_COMMANDS for name in command.aliases}
     paths = [
         handler.command.path
         for feature in FEATURES
         for handler in feature.commands
-        if not handler.command.permission.of_people and handler.command.path not in aliases
+        if not handler.command.permission.is_for_users and handler.command.path not in aliases
     ]
     assert paths
     paths += [job.kind for feature in FEATURES for job in feature.jobs if job.kind not in aliases]
     for path in paths:
-        assert (await world.person("ana").says(f"/help {path}")).why is ErrorCode.NOT_FOUND
+        assert (await world.get_actor("ana").send(f"/help {path}")).error_code is ErrorCode.NOT_FOUND
 
 
 @pytest.mark.parametrize(
     ("text", "suggestion"), [("membr", "/help member"), ("member jion", "/help member join")]
 )
-async def test_an_unknown_topic_is_answered_with_the_nearest(
+async def test_unknown_help_topic_suggests_the_closest_match(
     world: World, text: str, suggestion: str
 ) -> None:
-    rejected = await world.person("ana").says(f"/help {text}")
-    assert rejected.why is ErrorCode.NOT_FOUND
+    rejected = await world.get_actor("ana").send(f"/help {text}")
+    assert rejected.error_code is ErrorCode.NOT_FOUND
     assert suggestion in rejected.text
 
 
-async def test_a_question_leads_to_the_last_word_that_has_help(world: World) -> None:
-    assert "Vote in an open poll" in (await world.person("ana").says("/help how do I vote?")).text
+async def test_help_for_a_question_uses_its_last_known_word(world: World) -> None:
+    assert "Vote in an open poll" in (await world.get_actor("ana").send("/help how do I vote?")).text
 
 
-async def test_a_topic_like_nothing_leads_to_the_list(world: World) -> None:
-    rejected = await world.person("ana").says("/help zzzzzz")
-    assert rejected.why is ErrorCode.NOT_FOUND
+async def test_unmatched_help_topic_points_to_the_command_list(world: World) -> None:
+    rejected = await world.get_actor("ana").send("/help zzzzzz")
+    assert rejected.error_code is ErrorCode.NOT_FOUND
     assert "/help" in rejected.text
 
 
-async def test_a_noun_alone_is_a_question(world: World) -> None:
-    assert "/member join" in (await world.person("ana").says("/member")).text
+async def test_bare_noun_shows_its_help(world: World) -> None:
+    assert "/member join" in (await world.get_actor("ana").send("/member")).text
 
 
 # Settings
 
 
-async def test_one_chooses_a_language_and_keeps_it(world: World) -> None:
-    await tea(world)
-    ben, ana = world.people("ben", "ana")
-    assert (await ben.says("/settings language:French")).ok
-    await world.restarts()
-    assert "français" in (await ben.says("/settings")).text
-    assert "English" in (await ana.says("/settings")).text
-    await ben.says("/settings language:auto")
-    assert "English" in (await ben.says("/settings")).text
+async def test_language_setting_survives_a_restart(world: World) -> None:
+    await create_group_with_ben(world)
+    ben, ana = world.get_actors("ben", "ana")
+    assert (await ben.send("/settings language:French")).ok
+    await world.restart()
+    assert "français" in (await ben.send("/settings")).text
+    assert "English" in (await ana.send("/settings")).text
+    await ben.send("/settings language:auto")
+    assert "English" in (await ben.send("/settings")).text
 
 
-async def test_one_chooses_a_zone_and_moments_follow(world: World) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    assert (await ben.says('/settings zone:"new york"')).text == "Saved: New York."
-    assert "Time zone: New York" in (await ben.says("/settings")).text
-    await ben.says("/settings zone:auto")
-    assert "Time zone: UTC" in (await ben.says("/settings")).text
+async def test_timezone_can_be_set_and_reset(world: World) -> None:
+    await create_group_with_ben(world)
+    ben = world.get_actor("ben")
+    assert (await ben.send('/settings zone:"new york"')).text == "Saved: New York."
+    assert "Time zone: New York" in (await ben.send("/settings")).text
+    await ben.send("/settings zone:auto")
+    assert "Time zone: UTC" in (await ben.send("/settings")).text
 
 
 @pytest.mark.parametrize(
@@ -147,11 +150,11 @@ async def test_one_chooses_a_zone_and_moments_follow(world: World) -> None:
         ("french", "Enregistré\xa0: français."),
     ],
 )
-async def test_countries_and_languages_are_understood(world: World, text: str, saved: str) -> None:
-    assert (await world.person("ana").says(f"/settings {text}")).text == saved
+async def test_settings_accept_country_and_language_names(world: World, text: str, saved: str) -> None:
+    assert (await world.get_actor("ana").send(f"/settings {text}")).text == saved
 
 
-async def test_what_nobody_can_choose_is_refused(world: World) -> None:
+async def test_invalid_settings_are_rejected(world: World) -> None:
     for text, expected in [
         ("zone:Brazil", "Try America/Sao_Paulo"),
         ("zone:Sengal", "Try Africa/Dakar."),
@@ -160,15 +163,15 @@ async def test_what_nobody_can_choose_is_refused(world: World) -> None:
         ("language:klingon", "I speak English, "),
         ("at:3:00", "Choose one of 7, 8, 9"),
     ]:
-        rejected = await world.person("ana").says(f"/settings {text}")
-        assert rejected.why is ErrorCode.MALFORMED, text
+        rejected = await world.get_actor("ana").send(f"/settings {text}")
+        assert rejected.error_code is ErrorCode.MALFORMED, text
         assert expected in rejected.text
 
 
-async def test_settings_are_no_entries_of_the_record(world: World) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    before = (await ben.says("/record verify")).text
-    await ben.says("/settings zone:Tokyo language:fr")
-    await ben.says("/settings language:en")
-    assert (await ben.says("/record verify")).text == before
+async def test_personal_settings_are_not_written_to_the_audit_log(world: World) -> None:
+    await create_group_with_ben(world)
+    ben = world.get_actor("ben")
+    before = (await ben.send("/record verify")).text
+    await ben.send("/settings zone:Tokyo language:fr")
+    await ben.send("/settings language:en")
+    assert (await ben.send("/record verify")).text == before

@@ -1,248 +1,245 @@
 """Personal data: the privacy notice, export, erasure, and rejoining after erasure."""
 
 from __future__ import annotations
+
 import json
+
 import pytest
-from adapters.console.simulation import account
+
+from adapters.console.simulation import make_console_account
 from bot.errors import ErrorCode
-from bot.models.interactions import Reply
-from bot.models.interactions import RequestSource
+from bot.models.interactions import Reply, RequestSource
 from storage.account import erased_accounts
-from tests.support.harness import Actor
-from tests.support.harness import Heard
-from tests.support.harness import World
-from tests.support.sample_member_lists import civil
-from tests.support.scenarios.charter_group import tea
-from tests.support.scenarios.charter_group import votes
-from tests.support.scenarios.personal_data import SAID
-from tests.support.scenarios.personal_data import lived
-from tests.support.scenarios.personal_data import traces
-from tests.support.scenarios.poll_group import CIVIL
-from tests.support.scenarios.poll_group import GOVERNMENT
-from tests.support.scenarios.poll_group import PRIVATE
-from tests.support.scenarios.poll_group import entries
-from tests.support.scenarios.poll_group import facts
-from tests.support.scenarios.poll_group import seated
-from tests.support.scenarios.rotations import CREATE
-from tests.support.scenarios.rotations import begun
-from tests.support.scenarios.rotations import holders
+from tests.support.harness import Actor, InteractionResult, World
+from tests.support.sample_member_lists import make_civil_user_group
+from tests.support.scenarios.charter_group import cast_votes_by_choice, create_group_with_charter
+from tests.support.scenarios.personal_data import PERSONAL_WORDS, create_personal_data, list_data_traces
+from tests.support.scenarios.poll_group import (
+    CIVIL,
+    GOVERNMENT,
+    PRIVATE,
+    create_group_with,
+    list_audit_facts,
+    list_audit_kinds,
+)
+from tests.support.scenarios.rotations import CREATE_ROTATION_LINE, list_turn_holders, start_rotation
 
 pytestmark = pytest.mark.postgres
 
 
-def flat(response: Heard) -> str:
+def flatten_reply(response: InteractionResult) -> str:
     return " ".join(response.text.split())
 
 
-async def erases(actor: Actor) -> Heard:
-    response = await actor.says("/privacy erase")
-    assert "This cannot be undone." in flat(response)
-    return await actor.presses("Erase my data")
+async def erase_own_data(actor: Actor) -> InteractionResult:
+    response = await actor.send("/privacy erase")
+    assert "This cannot be undone." in flatten_reply(response)
+    return await actor.click("Erase my data")
 
 
-async def test_nothing_leads_to_somebody_who_was_erased(world: World) -> None:
-    ana, zoe = await lived(world)
-    found = await traces(world, "zoe", *SAID)
-    assert {word for _, word in found} == {"zoe", *SAID}
-    exported = await whole_export(zoe)
-    assert all(word in exported for word in ("zoe", *SAID)), "and all of it is exported"
+async def test_erasure_leaves_no_personal_data(world: World) -> None:
+    ana, zoe = await create_personal_data(world)
+    found = await list_data_traces(world, "zoe", *PERSONAL_WORDS)
+    assert {word for _, word in found} == {"zoe", *PERSONAL_WORDS}
+    exported = await read_full_export(zoe)
+    assert all(word in exported for word in ("zoe", *PERSONAL_WORDS)), "and all of it is exported"
     assert "for the test" not in exported, "not what somebody else said of others"
 
-    response = await erases(zoe)
-    assert "Erased. Nothing here leads to you now" in flat(response)
+    response = await erase_own_data(zoe)
+    assert "Erased. Nothing here leads to you now" in flatten_reply(response)
     assert "You have left Tea." in response.text
-    remaining = await traces(world, "zoe", *SAID)
+    remaining = await list_data_traces(world, "zoe", *PERSONAL_WORDS)
     assert remaining == {("roll_entry", "Leafwise"), ("roll_entry", "Polynesia")}, (
         "which the open polls may count by"
     )
     assert any("From participant 2." in post for post in response.posts), "the cards are redrawn"
-    assert "New for you: Wash cups." in (await ana.says("/me")).text, "what the group has to do stays"
-    assert "Dry cups" in (await ana.says("/action list state:done")).text
-    assert response.told("zoe") == []
-    assert "fit together" in (await ana.says("/record verify")).text
+    assert "New for you: Wash cups." in (await ana.send("/me")).text, "what the group has to do stays"
+    assert "Dry cups" in (await ana.send("/action list state:done")).text
+    assert response.list_dms("zoe") == []
+    assert "fit together" in (await ana.send("/record verify")).text
 
-    shown = flat(await ana.says("/objection show O-1"))
+    shown = flatten_reply(await ana.send("/objection show O-1"))
     assert "participant 2" in shown
     assert "(the text was erased)" in shown
-    card = (await world.passes(days=9)).post()
+    card = (await world.advance(days=9)).get_post()
     assert "Green tea?" in card
-    (closed, _) = await facts(world, "poll.closed")
+    (closed, _) = await list_audit_facts(world, "poll.closed")
     assert "no" in json.dumps(closed["result"])
-    assert await traces(world, "zoe", *SAID) == set()
-    roll = (await ana.says("/poll show P-1 part:voters")).text
+    assert await list_data_traces(world, "zoe", *PERSONAL_WORDS) == set()
+    roll = (await ana.send("/poll show P-1 part:voters")).text
     assert "participant 2" in roll
-    await world.restarts()
-    await world.passes(days=60)
-    assert "fit together" in (await ana.says("/record verify")).text
+    await world.restart()
+    await world.advance(days=60)
+    assert "fit together" in (await ana.send("/record verify")).text
 
 
-async def whole_export(actor: Actor) -> str:
+async def read_full_export(actor: Actor) -> str:
     """Return the text of all pages of the export."""
-    response = await actor.whispers("/privacy export")
-    pages = [flat(response)]
+    response = await actor.send_dm("/privacy export")
+    pages = [flatten_reply(response)]
     while "Next page" in response.text:
-        response = await actor.presses("Next page")
+        response = await actor.click("Next page")
         assert response.ok, response.text
-        pages.append(flat(response))
+        pages.append(flatten_reply(response))
     assert "page 1 of" in pages[0]
     return " ".join(pages)
 
 
-async def test_a_card_is_redrawn_without_what_they_wrote_on_it(world: World) -> None:
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT)
-    assert (await ana.says("/member role @ben facilitator")).ok
-    assert (await ana.says('/poll open "Black tea?"')).ok
-    assert "ben cancelled it." in (await ben.says('/poll withdraw P-1 "The kettle is broken"')).post()
-    assert "kettle" in (await ana.says("/poll P-1")).text
-    card = "\n".join((await erases(ben)).posts)
+async def test_erasure_removes_contributions_from_cards(world: World) -> None:
+    ana, ben = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT)
+    assert (await ana.send("/member role @ben facilitator")).ok
+    assert (await ana.send('/poll open "Black tea?"')).ok
+    assert "ben cancelled it." in (await ben.send('/poll withdraw P-1 "The kettle is broken"')).get_post()
+    assert "kettle" in (await ana.send("/poll P-1")).text
+    card = "\n".join((await erase_own_data(ben)).posts)
     assert "Cancelled." in card
     assert "ben" not in card
     assert "kettle" not in card
-    assert "kettle" not in (await ana.says("/poll P-1")).text
+    assert "kettle" not in (await ana.send("/poll P-1")).text
 
 
-async def test_of_several_groups_and_rows_only_ones_own_are_exported_and_redrawn(world: World) -> None:
+async def test_export_and_erasure_affect_only_own_rows_in_each_group(world: World) -> None:
     """Participant numbers are per group: Zoe is 3 in Tea and 2 in Coffee, where Ana is 3."""
-    ana, ben, zoe = await seated(world, ana=GOVERNMENT, ben=CIVIL, zoe=CIVIL)
-    dan = world.person("dan")
-    assert (await dan.says('/group create "Coffee"', "#coffee")).ok
+    ana, ben, zoe = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL, zoe=CIVIL)
+    dan = world.get_actor("dan")
+    assert (await dan.send('/group create "Coffee"', "#coffee")).ok
     for actor in (zoe, ana):
-        assert (await actor.says('/member join "civil society"', "#coffee")).ok
+        assert (await actor.send('/member join "civil society"', "#coffee")).ok
     for actor, line, channel in (
         (ana, '/action add "Wash cups" who:@ben', "#main"),
         (ana, '/action add "Buy tea" who:@zoe', "#main"),
         (dan, '/action add "Grind beans" who:@zoe', "#coffee"),
         (dan, '/action add "Heat water" who:@ana', "#coffee"),
     ):
-        assert (await actor.says(line, channel)).ok, line
-    exported = await whole_export(zoe)
+        assert (await actor.send(line, channel)).ok, line
+    exported = await read_full_export(zoe)
     assert exported.count('{"action_item": "A-') == 2
     assert exported.count('{"action_item": "A-2", "participant": 3}') == 1, "in Tea"
     assert exported.count('{"action_item": "A-1", "participant": 2}') == 1, "in Coffee"
-    response = await erases(zoe)
-    assert "Buy tea. ana" in response.post()
-    assert "Grind beans. dan" in response.post("#coffee")
-    assert "Wash cups. ben" in response.post()
-    assert (await ben.says("/privacy")).ok
+    response = await erase_own_data(zoe)
+    assert "Buy tea. ana" in response.get_post()
+    assert "Grind beans. dan" in response.get_post("#coffee")
+    assert "Wash cups. ben" in response.get_post()
+    assert (await ben.send("/privacy")).ok
 
 
-async def test_long_and_odd_words_are_exported_whole(world: World) -> None:
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    assert (await ana.says('/poll open "Adopt?" method:consent')).ok
+async def test_export_keeps_long_text_with_markup_complete(world: World) -> None:
+    ana, ben = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    assert (await ana.send('/poll open "Adopt?" method:consent')).ok
     odd = "*_`<&>~|" * 120 + "the end"
-    assert (await ben.says(f'/poll vote P-1 object reason:"{odd}"')).ok
-    exported = await whole_export(ben)
+    assert (await ben.send(f'/poll vote P-1 object reason:"{odd}"')).ok
+    exported = await read_full_export(ben)
     assert "".join(exported.split()).count("theend") >= 1
-    assert (await ben.says("/privacy export page:99")).why is ErrorCode.MALFORMED
+    assert (await ben.send("/privacy export page:99")).error_code is ErrorCode.MALFORMED
 
 
 # The privacy notice
 
 
-async def test_a_stranger_has_no_data(world: World) -> None:
-    await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    eve = world.person("eve")
-    assert "Convenor keeps nothing about you." in (await eve.says("/privacy")).text
-    assert (await eve.says("/privacy export")).text == (await eve.says("/privacy erase sure:yes")).text
+async def test_unknown_user_has_no_data(world: World) -> None:
+    await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    eve = world.get_actor("eve")
+    assert "Convenor keeps nothing about you." in (await eve.send("/privacy")).text
+    assert (await eve.send("/privacy export")).text == (await eve.send("/privacy erase sure:yes")).text
 
 
-async def test_looking_at_what_goes_changes_nothing(world: World) -> None:
-    *_, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    before = await entries(world)
+async def test_unconfirmed_erasure_changes_nothing(world: World) -> None:
+    *_, ben = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    before = await list_audit_kinds(world)
     for line in ("/privacy erase", "/privacy erase sure:no"):
-        response = await ben.says(line)
-        assert response.why is ErrorCode.INCOMPLETE
-        assert "This cannot be undone." in flat(response)
-    assert (await ben.presses("Keep it")).ok
-    assert await entries(world) == before
-    assert (await ben.says("/privacy erase sure:yes")).ok
-    assert (await entries(world))[len(before) :] == ["member.left", "member.erased"]
+        response = await ben.send(line)
+        assert response.error_code is ErrorCode.INCOMPLETE
+        assert "This cannot be undone." in flatten_reply(response)
+    assert (await ben.click("Keep it")).ok
+    assert await list_audit_kinds(world) == before
+    assert (await ben.send("/privacy erase sure:yes")).ok
+    assert (await list_audit_kinds(world))[len(before) :] == ["member.left", "member.erased"]
 
 
 # The only coordinator
 
 
-async def test_the_last_coordinator_hands_over_first(world: World) -> None:
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    response = await ana.says("/privacy erase")
-    assert response.why is ErrorCode.CONFLICT, "she is not asked first"
-    assert "You are the only coordinator of Tea. Choose another one" in flat(response)
-    assert (await ana.says("/me")).text.count("Tea")
-    assert (await ana.says("/member role @ben coordinator")).ok
-    assert (await erases(ana)).ok
-    assert "participant 1" in (await ben.says("/record show")).text
+async def test_last_coordinator_must_appoint_a_successor_before_erasure(world: World) -> None:
+    ana, ben = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    response = await ana.send("/privacy erase")
+    assert response.error_code is ErrorCode.CONFLICT, "she is not asked first"
+    assert "You are the only coordinator of Tea. Choose another one" in flatten_reply(response)
+    assert (await ana.send("/me")).text.count("Tea")
+    assert (await ana.send("/member role @ben coordinator")).ok
+    assert (await erase_own_data(ana)).ok
+    assert "participant 1" in (await ben.send("/record show")).text
 
 
-async def test_a_closed_group_keeps_nobody_and_its_record(world: World) -> None:
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    assert (await ana.says('/group close "Done." sure:yes')).ok
-    before = await entries(world)
+async def test_erasure_leaves_the_audit_log_of_a_closed_group_unchanged(world: World) -> None:
+    ana, ben = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    assert (await ana.send('/group close "Done." sure:yes')).ok
+    before = await list_audit_kinds(world)
     for actor in (ana, ben):
-        assert (await erases(actor)).ok
-    assert await entries(world) == before
-    assert not await traces(world, "console:local/ana", "console:local/ben", "Done.")
+        assert (await erase_own_data(actor)).ok
+    assert await list_audit_kinds(world) == before
+    assert not await list_data_traces(world, "console:local/ana", "console:local/ben", "Done.")
 
 
 # Polls
 
 
-async def test_a_secret_poll_counts_who_voted_and_was_erased(world: World) -> None:
+async def test_secret_poll_counts_the_ballot_of_an_erased_voter(world: World) -> None:
     names = dict.fromkeys(("ana", "ben", "cleo", "dan", "eve", "fay"), GOVERNMENT)
-    ana, ben, *others = await seated(world, **names, zoe=CIVIL)
-    assert (await ana.says('/poll open "Who leads?" secret:yes options:"Ada | Bob" closes:"in 3 days"')).ok
+    ana, ben, *others = await create_group_with(world, **names, zoe=CIVIL)
+    assert (await ana.send('/poll open "Who leads?" secret:yes options:"Ada | Bob" closes:"in 3 days"')).ok
     for actor in (ben, *others):
-        assert (await actor.says("/poll vote P-1 Ada")).ok
+        assert (await actor.send("/poll vote P-1 Ada")).ok
     *_, zoe = others
-    assert (await erases(zoe)).ok
-    response = await zoe.says("/poll vote P-1 Bob")
-    assert response.why is ErrorCode.NOT_ALLOWED
-    shown = flat(await ana.says("/poll show P-1"))
+    assert (await erase_own_data(zoe)).ok
+    response = await zoe.send("/poll vote P-1 Bob")
+    assert response.error_code is ErrorCode.NOT_ALLOWED
+    shown = flatten_reply(await ana.send("/poll show P-1"))
     assert "Civil society 1 of 1" in shown
-    closed = flat(await world_closes(world))
+    closed = flatten_reply(await show_poll_after_close(world))
     assert "6 of 7" in closed
-    assert "fit together" in (await ana.says("/record verify")).text
+    assert "fit together" in (await ana.send("/record verify")).text
 
 
-async def world_closes(world: World) -> Heard:
-    await world.passes(days=3)
-    return await world.person("ana").says("/poll show P-1")
+async def show_poll_after_close(world: World) -> InteractionResult:
+    await world.advance(days=3)
+    return await world.get_actor("ana").send("/poll show P-1")
 
 
-async def test_a_cap_on_affiliations_counts_as_before_until_the_poll_is_over(world: World) -> None:
+async def test_affiliation_cap_still_applies_to_an_erased_voter(world: World) -> None:
     """Three ballots from one affiliation count as one, although one of the voters is erased."""
-    actors = await tea(world, "w3c-vote")
-    assert (await actors["ana"].says('/poll open "Adopt the draft?"')).ok
-    await votes(actors, "P-1", yes="cleo carl cora dan dora", no="cid")
-    assert (await erases(actors["cora"])).ok
-    assert any(table == "roll_entry" for table, _ in await traces(world, "leaf"))
-    await world.passes(days=20)
-    assert "Yes: 3. No: 1." in flat(await actors["ana"].says("/poll show P-1"))
+    actors = await create_group_with_charter(world, "w3c-vote")
+    assert (await actors["ana"].send('/poll open "Adopt the draft?"')).ok
+    await cast_votes_by_choice(actors, "P-1", yes="cleo carl cora dan dora", no="cid")
+    assert (await erase_own_data(actors["cora"])).ok
+    assert any(table == "roll_entry" for table, _ in await list_data_traces(world, "leaf"))
+    await world.advance(days=20)
+    assert "Yes: 3. No: 1." in flatten_reply(await actors["ana"].send("/poll show P-1"))
 
 
-async def test_whose_night_it_is_counts_until_the_poll_is_over(world: World) -> None:
+async def test_erased_voters_timezone_counts_until_the_poll_closes(world: World) -> None:
     """In Anchorage, 10:00 UTC is 01:00 and 20:00 UTC is 11:00."""
-    ana, zoe = await seated(world, ana=GOVERNMENT, zoe=CIVIL)
+    ana, zoe = await create_group_with(world, ana=GOVERNMENT, zoe=CIVIL)
     slots = "3 march 2027 10:00 | 3 march 2027 20:00"
-    assert (await ana.says(f'/poll open "When?" method:availability options:"{slots}"')).ok
-    assert (await zoe.says("/settings zone:America/Anchorage")).ok
+    assert (await ana.send(f'/poll open "When?" method:availability options:"{slots}"')).ok
+    assert (await zoe.send("/settings zone:America/Anchorage")).ok
     for actor in (ana, zoe):
-        response = await actor.says("/poll vote P-1 yes, yes")
+        response = await actor.send("/poll vote P-1 yes, yes")
         assert response.ok, response.text
-    assert (await erases(zoe)).ok
-    assert await traces(world, "America/Anchorage") == {("person", "America/Anchorage")}
-    message = (await world.passes(days=7)).post()
+    assert (await erase_own_data(zoe)).ok
+    assert await list_data_traces(world, "America/Anchorage") == {("person", "America/Anchorage")}
+    message = (await world.advance(days=7)).get_post()
     assert message.startswith("✓ Wed 3 Mar 2027, 20:00: When?")
-    assert not await traces(world, "America/Anchorage")
+    assert not await list_data_traces(world, "America/Anchorage")
 
 
-async def test_what_was_answered_for_the_group_stays_without_a_name(world: World) -> None:
-    ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
-    assert (await ana.says("/member role @ben facilitator")).ok
-    assert (await ana.says('/poll open "Adopt?" method:consent')).ok
-    assert (await cleo.says('/poll vote P-1 object reason:"No budget"')).ok
-    assert (await ben.says('/objection rule O-1 "Page four has it"')).ok
-    assert (await erases(ben)).ok
-    shown = flat(await ana.says("/objection show O-1"))
+async def test_ruling_by_an_erased_facilitator_is_kept_anonymously(world: World) -> None:
+    ana, ben, cleo = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
+    assert (await ana.send("/member role @ben facilitator")).ok
+    assert (await ana.send('/poll open "Adopt?" method:consent')).ok
+    assert (await cleo.send('/poll vote P-1 object reason:"No budget"')).ok
+    assert (await ben.send('/objection rule O-1 "Page four has it"')).ok
+    assert (await erase_own_data(ben)).ok
+    shown = flatten_reply(await ana.send("/objection show O-1"))
     assert "Page four has it" in shown
     assert "No budget" in shown
     assert "participant 2" in shown
@@ -251,118 +248,130 @@ async def test_what_was_answered_for_the_group_stays_without_a_name(world: World
 # Turns and objections
 
 
-async def test_turns_pass_on_as_when_somebody_leaves(world: World) -> None:
-    _, (first, *_) = await begun(world)
-    assert (await first.says("/rota confirm T-1")).ok
-    await erases(first)
-    (new, *_) = await holders(world)
+async def test_erasure_reassigns_turns(world: World) -> None:
+    _, (first, *_) = await start_rotation(world)
+    assert (await first.send("/rota confirm T-1")).ok
+    await erase_own_data(first)
+    (new, *_) = await list_turn_holders(world)
     assert new != first.name
-    assert first.name not in await holders(world)
+    assert first.name not in await list_turn_holders(world)
 
 
-async def test_past_turns_do_not_tell_the_region(world: World) -> None:
-    (zed,) = await seated(world, zed="")
-    zoe = world.person("zoe")
-    assert (await zoe.says('/member join "civil society" region:Polynesia')).ok
-    assert (await zed.says(CREATE)).ok
-    await world.passes(days=16)
-    assert "zoe" in await holders(world)
-    assert ("turn_assignment", "Polynesia") in await traces(world, "Polynesia")
-    await erases(zoe)
-    assert await traces(world, "Polynesia", "zoe") == set()
+async def test_erasure_removes_the_region_from_past_turns(world: World) -> None:
+    (zed,) = await create_group_with(world, zed="")
+    zoe = world.get_actor("zoe")
+    assert (await zoe.send('/member join "civil society" region:Polynesia')).ok
+    assert (await zed.send(CREATE_ROTATION_LINE)).ok
+    await world.advance(days=16)
+    assert "zoe" in await list_turn_holders(world)
+    assert ("turn_assignment", "Polynesia") in await list_data_traces(world, "Polynesia")
+    await erase_own_data(zoe)
+    assert await list_data_traces(world, "Polynesia", "zoe") == set()
 
 
-async def test_an_objection_stands_without_its_words_and_can_be_ruled_on(world: World) -> None:
-    ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
-    assert (await ana.says("/member role @ben facilitator")).ok
-    assert (await ana.says('/poll open "Adopt?" method:consent')).ok
-    assert (await cleo.says('/poll vote P-1 object reason:"No budget"')).ok
-    response = await erases(cleo)
-    assert "No budget" not in response.post()
-    assert "participant 3 objects" in response.post()
-    ruled = await ben.says('/objection rule O-1 "Nobody can say any more what it was"')
+async def test_objection_of_an_erased_member_loses_its_text_and_can_be_overruled(world: World) -> None:
+    ana, ben, cleo = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
+    assert (await ana.send("/member role @ben facilitator")).ok
+    assert (await ana.send('/poll open "Adopt?" method:consent')).ok
+    assert (await cleo.send('/poll vote P-1 object reason:"No budget"')).ok
+    response = await erase_own_data(cleo)
+    assert "No budget" not in response.get_post()
+    assert "participant 3 objects" in response.get_post()
+    ruled = await ben.send('/objection rule O-1 "Nobody can say any more what it was"')
     assert ruled.ok, ruled.text
 
 
 # Rejoining
 
 
-async def test_a_list_does_not_bring_back_who_was_erased(world: World) -> None:
-    ana, *_ = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT)
-    assert (await ana.says_of('/member add @civil "civil society"', civil("dan", "zoe"))).ok
-    zoe = world.person("zoe")
-    assert (await zoe.says("/settings zone:Nairobi")).ok
-    assert (await erases(zoe)).ok
-    await world.restarts()
-    filled = flat(await ana.says_of('/member add @civil "civil society"', civil("dan", "zoe", "eve")))
+async def test_user_group_import_skips_erased_accounts(world: World) -> None:
+    ana, *_ = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT)
+    assert (
+        await ana.send_with_user_groups(
+            '/member add @civil "civil society"', make_civil_user_group("dan", "zoe")
+        )
+    ).ok
+    zoe = world.get_actor("zoe")
+    assert (await zoe.send("/settings zone:Nairobi")).ok
+    assert (await erase_own_data(zoe)).ok
+    await world.restart()
+    filled = flatten_reply(
+        await ana.send_with_user_groups(
+            '/member add @civil "civil society"', make_civil_user_group("dan", "zoe", "eve")
+        )
+    )
     assert "Left out: zoe" in filled
-    listed = (await ana.says("/member list")).text
+    listed = (await ana.send("/member list")).text
     assert "eve" in listed
     assert "zoe" not in listed
-    assert await traces(world, "zoe") <= {("handled_request", "zoe")}, (
+    assert await list_data_traces(world, "zoe") <= {("handled_request", "zoe")}, (
         "what others typed later is known for an hour"
     )
-    erased = await world.reads(lambda tx: erased_accounts.among(tx, [account("zoe"), account("dan")]))
-    assert erased == {account("zoe")}
+    erased = await world.read_db(
+        lambda tx: erased_accounts.filter_erased(
+            tx, [make_console_account("zoe"), make_console_account("dan")]
+        )
+    )
+    assert erased == {make_console_account("zoe")}
 
-    assert (await ana.says('/member add @zoe "civil society"')).ok, "a coordinator adds her by hand"
-    assert "zoe" in (await ana.says("/member list")).text
-    assert "fit together" in (await ana.says("/record verify")).text
+    assert (await ana.send('/member add @zoe "civil society"')).ok, "a coordinator adds her by hand"
+    assert "zoe" in (await ana.send("/member list")).text
+    assert "fit together" in (await ana.send("/record verify")).text
 
 
-async def test_who_comes_back_is_somebody_new(world: World) -> None:
-    ana, zoe = await lived(world)
-    assert (await erases(zoe)).ok
-    notice = flat(await zoe.says("/privacy"))
+async def test_rejoining_after_erasure_creates_a_new_participant(world: World) -> None:
+    ana, zoe = await create_personal_data(world)
+    assert (await erase_own_data(zoe)).ok
+    notice = flatten_reply(await zoe.send("/privacy"))
     assert "Convenor keeps nothing about you. You erased your data once." in notice
-    assert (await zoe.says("/privacy erase sure:yes")).ok, "twice is once"
-    response = await zoe.says('/member join "civil society"')
+    assert (await zoe.send("/privacy erase sure:yes")).ok, "twice is once"
+    response = await zoe.send('/member join "civil society"')
     assert response.ok, response.text
-    assert "participant 2" not in (await zoe.says("/member list")).text
-    response = await zoe.says("/poll vote P-1 yes")
-    assert response.why is ErrorCode.NOT_ALLOWED
-    assert "opened before you joined" in flat(response)
-    assert "A mark of your account is left" in flat(await zoe.says("/privacy"))
-    assert "A keyed hash" not in flat(await ana.says("/privacy"))
-    exported = await whole_export(zoe)
-    assert not [word for word in SAID if word in exported]
-    found = await facts(world, "member.joined")
+    assert "participant 2" not in (await zoe.send("/member list")).text
+    response = await zoe.send("/poll vote P-1 yes")
+    assert response.error_code is ErrorCode.NOT_ALLOWED
+    assert "opened before you joined" in flatten_reply(response)
+    assert "A mark of your account is left" in flatten_reply(await zoe.send("/privacy"))
+    assert "A keyed hash" not in flatten_reply(await ana.send("/privacy"))
+    exported = await read_full_export(zoe)
+    assert not [word for word in PERSONAL_WORDS if word in exported]
+    found = await list_audit_facts(world, "member.joined")
     assert found[-1]["participant"] == 6
-    assert "zoe" in (await ana.says("/member list")).text
+    assert "zoe" in (await ana.send("/member list")).text
 
 
-async def test_erasing_is_no_way_round_a_removal(world: World) -> None:
-    ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=CIVIL, cleo=CIVIL)
-    assert (await ana.says('/member remove @ben "unkind"')).ok
+async def test_erasure_does_not_evade_a_removal(world: World) -> None:
+    ana, ben, cleo = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL, cleo=CIVIL)
+    assert (await ana.send('/member remove @ben "unkind"')).ok
     for actor in (ben, cleo):
-        assert (await actor.says("/privacy erase sure:yes")).ok
-    assert not await traces(world, "ben", "cleo", "unkind")
-    assert "asked to let you in" in flat(await ben.says('/member join "civil society"'))
-    assert "Welcome to Tea." in flat(await cleo.says('/member join "civil society"'))
-    assert "Welcome to Coffee." in flat(await founded(world, ben))
+        assert (await actor.send("/privacy erase sure:yes")).ok
+    assert not await list_data_traces(world, "ben", "cleo", "unkind")
+    assert "asked to let you in" in flatten_reply(await ben.send('/member join "civil society"'))
+    assert "Welcome to Tea." in flatten_reply(await cleo.send('/member join "civil society"'))
+    assert "Welcome to Coffee." in flatten_reply(await join_new_group(world, ben))
 
 
-async def founded(world: World, actor: Actor) -> Heard:
+async def join_new_group(world: World, actor: Actor) -> InteractionResult:
     """Create a second, unrelated group and let the actor join it."""
-    assert (await world.person("dan").says('/group create "Coffee"', "#coffee")).ok
-    return await actor.says('/member join "civil society"', "#coffee")
+    assert (await world.get_actor("dan").send('/group create "Coffee"', "#coffee")).ok
+    return await actor.send('/member join "civil society"', "#coffee")
 
 
-async def test_the_same_request_twice_erases_once(world: World) -> None:
-    *_, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    request = ben.request("/privacy erase sure:yes", id="again and again")
+async def test_repeated_erasure_request_is_idempotent(world: World) -> None:
+    *_, ben = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    request = ben.make_request("/privacy erase sure:yes", id="again and again")
     assert request.source is RequestSource.LINE
-    first = await world.sends(request)
+    first = await world.dispatch(request)
     assert isinstance(first, Reply)
     assert first.accepted
-    assert (await ben.says('/member join "civil society"')).ok
-    assert await world.sends(request) == first
-    assert "Tea" in (await ben.says("/me")).text, "who came back meanwhile is not erased again"
+    assert (await ben.send('/member join "civil society"')).ok
+    assert await world.dispatch(request) == first
+    assert "Tea" in (await ben.send("/me")).text, "who came back meanwhile is not erased again"
 
 
-async def test_answers_are_private_wherever_they_are_asked_for(world: World) -> None:
-    _, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
+async def test_privacy_replies_are_private_in_every_channel(world: World) -> None:
+    _, ben = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
     for line in ("/privacy", "/privacy export", "/privacy erase"):
-        for response in (await ben.says(line), await ben.whispers(line), await ben.says(line, "#elsewhere")):
+        for response in (await ben.send(line), await ben.send_dm(line), await ben.send(line, "#elsewhere")):
             assert response.ok == (line != "/privacy erase"), response.text
             assert response.posts == [], line

@@ -3,27 +3,29 @@
 from __future__ import annotations
 
 from bot.models.interactions import Form
-from tests.support.expected_views import as_in_book, menu_of_languages
+from tests.support.expected_views import assert_matches_view, format_language_menu
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import GOVERNMENT, seated
+from tests.support.scenarios.poll_group import GOVERNMENT, create_group_with
 
 
-async def test_the_page(world: World) -> None:
-    (ana,) = await seated(world, ana=GOVERNMENT)
-    await ana.says("/settings zone:Nairobi")
-    await ana.says("/settings")
+async def test_settings_page_matches_expected_view(world: World) -> None:
+    (ana,) = await create_group_with(world, ana=GOVERNMENT)
+    await ana.send("/settings zone:Nairobi")
+    await ana.send("/settings")
     change = {"Saturday, Sunday": "Saturday and Sunday", "Slack, Discord": "Console", " [Remove account]": ""}
-    as_in_book("settings", world.answer, change=change)
+    assert_matches_view("settings", world.last_response, replacements=change)
 
 
-async def test_the_window_is_filled_in_and_saved(world: World) -> None:
-    (ana,) = await seated(world, ana=GOVERNMENT)
-    await ana.says("/settings")
-    await ana.presses("Change settings")
-    form = world.answer
+async def test_settings_form_is_prefilled_and_saves_changes(world: World) -> None:
+    (ana,) = await create_group_with(world, ana=GOVERNMENT)
+    await ana.send("/settings")
+    await ana.click("Change settings")
+    form = world.last_response
     assert isinstance(form, Form)
-    filled = {"Once a day": "=Once a day", "9:00": "=9:00", "English; French": menu_of_languages()}
-    as_in_book("settings-window", form, change=filled)
+    filled = {"Once a day": "=Once a day", "9:00": "=9:00", "English; French": format_language_menu()}
+    assert_matches_view("settings-window", form, replacements=filled)
     assert [field.value for field in form.fields] == ["daily", "9", "saturday | sunday", "en", "UTC"]
-    response = await ana.fills(form, messages="weekly", at="8", quiet="friday", language="en", zone="Nairobi")
+    response = await ana.submit_form(
+        form, messages="weekly", at="8", quiet="friday", language="en", zone="Nairobi"
+    )
     assert response.text == "Saved: once a week, 8:00, quiet days: Friday, Nairobi."

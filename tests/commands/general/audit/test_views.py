@@ -2,30 +2,30 @@
 
 from __future__ import annotations
 
-from tests.support.expected_views import as_in_book
+from tests.support.expected_views import assert_matches_view
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, create_group_with
 
 
-async def test_my_data(world: World) -> None:
-    (ana,) = await seated(world, ana=GOVERNMENT)
-    await ana.says("/privacy")
-    as_in_book("my-data", world.answer)
+async def test_privacy_page_matches_expected_view(world: World) -> None:
+    (ana,) = await create_group_with(world, ana=GOVERNMENT)
+    await ana.send("/privacy")
+    assert_matches_view("my-data", world.last_response)
 
 
-async def test_the_record_and_its_check(world: World) -> None:
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    await ana.says('/poll "Green tea?" friday')
-    await ben.says("/vote P-1 yes")
-    shown = (await ana.says("/record show")).text
+async def test_audit_log_lists_entries_and_verifies_a_hash(world: World) -> None:
+    ana, ben = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    await ana.send('/poll "Green tea?" friday')
+    await ben.send("/vote P-1 yes")
+    shown = (await ana.send("/record show")).text
     assert shown.splitlines()[:3] == [
         "Record of Tea",
         "6 Vote: somebody, P-1, Tue 1 Dec, 09:00",
         "5 Poll opened: ana, P-1, Tue 1 Dec, 09:00",
     ]
-    checked = (await ana.presses("Check")).text
+    checked = (await ana.click("Check")).text
     assert "All 6 entries fit together." in checked
     fingerprint = checked.split()[-1]
-    assert (await ben.says(f"/record verify {fingerprint}")).ok
-    assert (await ben.says(f"/record verify {'0' * 64}")).why == "not_found"
-    assert (await ben.says(f"/record verify {fingerprint[:16]}")).why == "malformed"
+    assert (await ben.send(f"/record verify {fingerprint}")).ok
+    assert (await ben.send(f"/record verify {'0' * 64}")).error_code == "not_found"
+    assert (await ben.send(f"/record verify {fingerprint[:16]}")).error_code == "malformed"

@@ -7,55 +7,55 @@ from dataclasses import replace
 import pytest
 
 from adapters.console.gateway import RecordingGateway
-from adapters.console.simulation import account
+from adapters.console.simulation import make_console_account
 from bot.addresses import ChannelRef, MessageRef
 from bot.errors import DeliveryFailure, ErrorCode, GatewayError
 from bot.models.interactions import Form, MessageContent, PlatformInfo
 from bot.models.member_sync import MemberStatus
-from storage.engine.dead_letters import LOST
-from storage.engine.job_queue import StoredJobs
-from tests.support.harness import World, text_of
+from storage.engine.dead_letters import CHANNEL_LOST_FAILURES
+from storage.engine.job_queue import DatabaseJobQueue
+from tests.support.harness import World, format_response
 
 
-class Closed(RecordingGateway):
+class FailingGateway(RecordingGateway):
     """A gateway that cannot post in the channel `annex`."""
 
-    hindrance: DeliveryFailure | None = None
-    mended = False
-    edits = True
+    failure: DeliveryFailure | None = None
+    is_repaired = False
+    can_edit = True
 
-    async def post(self, channel: ChannelRef, view: MessageContent) -> MessageRef:
-        if channel.channel == "annex" and not self.mended:
-            raise GatewayError("not in the channel", permanent=True, hindrance=self.hindrance)
-        return await super().post(channel, view)
+    async def post(self, channel: ChannelRef, content: MessageContent) -> MessageRef:
+        if channel.channel == "annex" and not self.is_repaired:
+            raise GatewayError("not in the channel", permanent=True, failure=self.failure)
+        return await super().post(channel, content)
 
-    async def edit(self, message: MessageRef, view: MessageContent) -> MessageRef:
-        if not self.edits:
+    async def edit(self, message: MessageRef, content: MessageContent) -> MessageRef:
+        if not self.can_edit:
             raise GatewayError("the time for edits is over", permanent=True)
-        return await super().edit(message, view)
+        return await super().edit(message, content)
 
 
-async def test_a_new_channel_shows_the_polls_that_are_open(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea"')
-    await ana.says('/poll open "Green tea?" closes:"in 2 days"')
-    await ana.says('/poll open "Over soon?" closes:"in 1 hour"')
-    await world.passes(hours=2)
+async def test_added_channel_shows_the_open_polls(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea"')
+    await ana.send('/poll open "Green tea?" closes:"in 2 days"')
+    await ana.send('/poll open "Over soon?" closes:"in 1 hour"')
+    await world.advance(hours=2)
 
-    added = await ana.says("/group home add group:Tea", "#annex")
+    added = await ana.send("/group home add group:Tea", "#annex")
     assert added.text == "Added: this channel. Polls of Tea appear here, too."
     cards = [post.text for post in added.step.posts if post.channel == "#annex"]
     assert any(card.startswith("Tea\nVote now\nGreen tea?") for card in cards)
     assert any("Green tea?" in card for card in cards)
     assert not any("Over soon?" in card for card in cards)
-    assert (await ben.says("/join government", "#annex")).ok
-    assert (await ana.says("/group home add", "#annex")).why is ErrorCode.CONFLICT, "it is one already"
+    assert (await ben.send("/join government", "#annex")).ok
+    assert (await ana.send("/group home add", "#annex")).error_code is ErrorCode.CONFLICT, "it is one already"
 
 
-async def test_a_second_group_does_not_take_the_time_zone_of_the_first(world: World) -> None:
-    ana = world.person("ana")
-    await ana.says('/group create "Tea" zone:Nairobi')
-    created = await ana.says('/group create "Coffee"', "#annex")
+async def test_second_group_does_not_inherit_the_timezone_of_the_first(world: World) -> None:
+    ana = world.get_actor("ana")
+    await ana.send('/group create "Tea" zone:Nairobi')
+    created = await ana.send('/group create "Coffee"', "#annex")
     assert "Time zone: UTC" in created.text
 
 
@@ -63,11 +63,11 @@ async def test_a_second_group_does_not_take_the_time_zone_of_the_first(world: Wo
     ("failure", "expected", "can_retry"),
     [
         (None, "I cannot post in #annex: not in the channel.", True),
-        (DeliveryFailure.SHUT_OUT, "I may not write in #annex. Allow Convenor to send messages there", True),
+        (DeliveryFailure.NO_ACCESS, "I may not write in #annex. Allow Convenor to send messages there", True),
         (DeliveryFailure.LOCKED, "A post in #annex is locked. Unlock it", True),
         (DeliveryFailure.BLOCKED, "Console blocked my message in #annex: “not in the channel”.", True),
         (DeliveryFailure.DELETED, "Somebody deleted a message of mine in #annex.", True),
-        (DeliveryFailure.DOUBTFUL, "Did my message arrive in #annex?", True),
+        (DeliveryFailure.UNCERTAIN, "Did my message arrive in #annex?", True),
         (
             DeliveryFailure.ARCHIVED,
             "#annex is archived. Unarchive it, and my message comes by itself.",
@@ -75,187 +75,199 @@ async def test_a_second_group_does_not_take_the_time_zone_of_the_first(world: Wo
         ),
         (DeliveryFailure.NO_CHANNEL, "#annex no longer exists.", False),
         (DeliveryFailure.POSTS_ONLY, "#annex is a forum, which takes no messages.", False),
-        (DeliveryFailure.UNFIT, "Console does not take my message in #annex: “not in the channel”.", False),
+        (
+            DeliveryFailure.INVALID_MESSAGE,
+            "Console does not take my message in #annex: “not in the channel”.",
+            False,
+        ),
     ],
 )
 @pytest.mark.logs_errors("message_failed")
-async def test_what_cannot_be_posted_is_told_to_the_coordinator(
+async def test_delivery_failure_is_reported_to_the_coordinator(
     world: World, failure: DeliveryFailure | None, expected: str, can_retry: bool
 ) -> None:
-    gateway = world.stage.recorder = Closed()
-    gateway.hindrance = failure
-    await world.restarts()
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea"')
-    await ben.says("/join civil")
-    await ana.says("/group home add group:Tea", "#annex")
+    gateway = world.simulation.recorder = FailingGateway()
+    gateway.failure = failure
+    await world.restart()
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea"')
+    await ben.send("/join civil")
+    await ana.send("/group home add group:Tea", "#annex")
 
-    inbox = (await ana.says("/inbox")).text
+    inbox = (await ana.send("/inbox")).text
     assert expected in inbox
-    assert ("Remove this channel" in inbox) is (failure in LOST)
-    assert "annex" not in (await ben.says("/inbox")).text
-    assert (await ben.says("/group resend")).why is ErrorCode.NOT_ALLOWED
+    assert ("Remove this channel" in inbox) is (failure in CHANNEL_LOST_FAILURES)
+    assert "annex" not in (await ben.send("/inbox")).text
+    assert (await ben.send("/group resend")).error_code is ErrorCode.NOT_ALLOWED
     assert ("Post again" in inbox) is can_retry
     if not can_retry:
-        assert expected in (await ana.says("/group resend")).text
-        gateway.mended = True
-        assert bool((await world.passes(hours=1)).posts) is ("comes by itself" in expected)
+        assert expected in (await ana.send("/group resend")).text
+        gateway.is_repaired = True
+        assert bool((await world.advance(hours=1)).posts) is ("comes by itself" in expected)
         return
-    assert (await ana.presses("Post again")).text == "I try to post 1 message again."
-    assert expected in (await ana.says("/inbox")).text, "still closed"
+    assert (await ana.click("Post again")).text == "I try to post 1 message again."
+    assert expected in (await ana.send("/inbox")).text, "still closed"
 
-    gateway.mended = True
-    again = await ana.presses("Post again")
-    assert "Tea decides here" in again.post("#annex")
-    assert "annex" not in (await ana.says("/inbox")).text
+    gateway.is_repaired = True
+    again = await ana.click("Post again")
+    assert "Tea decides here" in again.get_post("#annex")
+    assert "annex" not in (await ana.send("/inbox")).text
 
 
-async def test_what_nobody_mends_is_forgotten_in_the_end(world: World) -> None:
-    world.stage.recorder = Closed()
-    await world.restarts()
-    (ana,) = world.people("ana")
-    await ana.says('/group create "Tea"')
-    await ana.says("/group home add group:Tea", "#annex")
+async def test_unresolved_delivery_failure_expires_after_sixty_days(world: World) -> None:
+    world.simulation.recorder = FailingGateway()
+    await world.restart()
+    (ana,) = world.get_actors("ana")
+    await ana.send('/group create "Tea"')
+    await ana.send("/group home add group:Tea", "#annex")
     for days, is_reported in ((59, True), (2, False)):
-        await world.passes(days=days)
-        await StoredJobs(world.app.store).purge_expired(world.now)
-        assert ("I cannot post" in (await ana.says("/inbox")).text) is is_reported
+        await world.advance(days=days)
+        await DatabaseJobQueue(world.app.store).purge_expired(world.now)
+        assert ("I cannot post" in (await ana.send("/inbox")).text) is is_reported
 
 
-async def test_a_channel_is_removed_from_elsewhere_and_the_last_one_stays(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea"')
-    await ben.says("/join civil")
-    await ana.says("/group home add group:Tea", "#annex")
-    assert "#annex (Console) and #main (Console)" in (await ana.says("/manage channels")).text
-    assert await ana.wonders("group home", "home", "#ann") == ["annex"]
-    assert await ben.wonders("group home", "home", "") == []
-    unknown = await ana.says("/group home remove home:#attic")
-    assert unknown.why is ErrorCode.NOT_FOUND
+async def test_channel_can_be_removed_remotely_unless_it_is_the_last(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea"')
+    await ben.send("/join civil")
+    await ana.send("/group home add group:Tea", "#annex")
+    assert "#annex (Console) and #main (Console)" in (await ana.send("/manage channels")).text
+    assert await ana.autocomplete("group home", "home", "#ann") == ["annex"]
+    assert await ben.autocomplete("group home", "home", "") == []
+    unknown = await ana.send("/group home remove home:#attic")
+    assert unknown.error_code is ErrorCode.NOT_FOUND
     assert "#annex (Console) and #main (Console)" in unknown.text
-    assert (await ben.says("/group home remove home:#annex")).why is ErrorCode.NOT_ALLOWED
-    removed = await ana.whispers("/group home remove home:#annex group:Tea")
+    assert (await ben.send("/group home remove home:#annex")).error_code is ErrorCode.NOT_ALLOWED
+    removed = await ana.send_dm("/group home remove home:#annex group:Tea")
     assert removed.text == "Removed: #annex (Console)"
-    last = await ana.whispers("/group home remove home:main group:Tea")
+    last = await ana.send_dm("/group home remove home:main group:Tea")
     assert last.text == "This is the only channel of Tea. Add another one first."
 
 
-async def test_a_channel_removed_by_mistake_comes_back(world: World) -> None:
-    ana = world.person("ana")
-    await ana.says('/group create "Tea"')
-    assert (await ana.says("/group home add", "#annex")).why is ErrorCode.NOT_FOUND
-    await ana.presses("Start a group")
-    assert (await ana.presses("Add it to Tea")).ok
-    assert (await ana.says("/group home remove", "#annex")).ok
-    assert "Added: this channel." in (await ana.presses("Undo")).text
+async def test_channel_removal_can_be_undone(world: World) -> None:
+    ana = world.get_actor("ana")
+    await ana.send('/group create "Tea"')
+    assert (await ana.send("/group home add", "#annex")).error_code is ErrorCode.NOT_FOUND
+    await ana.click("Start a group")
+    assert (await ana.click("Add it to Tea")).ok
+    assert (await ana.send("/group home remove", "#annex")).ok
+    assert "Added: this channel." in (await ana.click("Undo")).text
 
 
-async def test_a_channel_that_is_gone_is_removed_by_a_button(world: World) -> None:
-    gateway = world.stage.recorder = Closed()
-    gateway.hindrance = DeliveryFailure.NO_CHANNEL
-    await world.restarts()
-    (ana,) = world.people("ana")
-    await ana.says('/group create "Tea"', "#annex")
-    assert "Remove this channel" not in (await ana.whispers("/inbox")).text, "it is the only one"
-    await ana.says("/group home add group:Tea")
-    await ana.whispers("/inbox")
-    assert (await ana.presses("Remove this channel")).text == "Removed: #annex (Console)"
-    assert "annex" not in (await ana.whispers("/inbox")).text
-    assert (await ana.presses("Remove this channel")).why is ErrorCode.NOT_FOUND, "pressed again"
+async def test_deleted_channel_can_be_removed_from_the_inbox(world: World) -> None:
+    gateway = world.simulation.recorder = FailingGateway()
+    gateway.failure = DeliveryFailure.NO_CHANNEL
+    await world.restart()
+    (ana,) = world.get_actors("ana")
+    await ana.send('/group create "Tea"', "#annex")
+    assert "Remove this channel" not in (await ana.send_dm("/inbox")).text, "it is the only one"
+    await ana.send("/group home add group:Tea")
+    await ana.send_dm("/inbox")
+    assert (await ana.click("Remove this channel")).text == "Removed: #annex (Console)"
+    assert "annex" not in (await ana.send_dm("/inbox")).text
+    assert (await ana.click("Remove this channel")).error_code is ErrorCode.NOT_FOUND, "pressed again"
 
 
-async def test_a_forum_or_a_channel_closed_to_us(world: World) -> None:
-    (ana,) = world.people("ana")
-    await ana.says('/group create "Tea"')
+async def test_forum_and_missing_permission_are_reported(world: World) -> None:
+    (ana,) = world.get_actors("ana")
+    await ana.send('/group create "Tea"')
     for line in ('/group create "Coffee"', "/group home add group:Tea"):
-        request = ana.request(line, "#forum")
-        response = await world.sends(replace(request, known=replace(request.known, takes_no_messages=True)))
-        assert "A forum takes no messages of its own." in text_of(response)
-        request = ana.request(line, "#closed")
-        response = await world.sends(replace(request, known=replace(request.known, lacks="Send Messages")))
+        request = ana.make_request(line, "#forum")
+        response = await world.dispatch(
+            replace(request, platform_info=replace(request.platform_info, is_forum=True))
+        )
+        assert "A forum takes no messages of its own." in format_response(response)
+        request = ana.make_request(line, "#closed")
+        response = await world.dispatch(
+            replace(
+                request, platform_info=replace(request.platform_info, missing_post_permission="Send Messages")
+            )
+        )
         if line.startswith("/group create"):
-            assert "I cannot write in this channel yet. Allow me: Send Messages." in text_of(response)
+            assert "I cannot write in this channel yet. Allow me: Send Messages." in format_response(response)
 
 
-async def test_a_workspace_that_an_organisation_takes_in_keeps_its_groups(world: World) -> None:
-    (ana,) = world.people("ana")
-    await ana.says('/group create "Tea" rules:majority')
-    await world.app.store.write(lambda tx: tx.take_in("console", "local", "everywhere"))
-    request = ana.request("/join")
+async def test_groups_survive_a_workspace_moving_into_an_organization(world: World) -> None:
+    (ana,) = world.get_actors("ana")
+    await ana.send('/group create "Tea" rules:majority')
+    await world.app.store.write(lambda tx: tx.migrate_workspace("console", "local", "everywhere"))
+    request = ana.make_request("/join")
     moved_request = replace(
         request,
-        actor=replace(account("ana"), space="everywhere"),
-        channel=replace(request.channel, space="everywhere"),
+        actor=replace(make_console_account("ana"), workspace="everywhere"),
+        channel=replace(request.channel, workspace="everywhere"),
     )
-    assert "You are already a member." in text_of(await world.sends(moved_request))
+    assert "You are already a member." in format_response(await world.dispatch(moved_request))
 
 
-async def test_a_card_that_could_only_be_posted_late_can_get_more_time(world: World) -> None:
-    world.stage.recorder = gateway = Closed()
-    gateway.hindrance, gateway.mended = DeliveryFailure.SHUT_OUT, True
-    await world.restarts()
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea"', "#annex")
-    await ben.says("/join civil", "#annex")
-    gateway.mended = False
-    prompt = await ana.says('/poll "Adopt?" closes:"in 10 hours"', "#annex")
-    assert all(post.edited for post in prompt.step.posts), "only the page of the group"
-    await world.passes(hours=7)
-    gateway.mended = True
-    response = await world.passes(hours=1)
-    assert "Adopt?" in response.post("#annex")
-    (message,) = response.told("ana")
+async def test_proposer_can_extend_a_poll_whose_card_was_posted_late(world: World) -> None:
+    world.simulation.recorder = gateway = FailingGateway()
+    gateway.failure, gateway.is_repaired = DeliveryFailure.NO_ACCESS, True
+    await world.restart()
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea"', "#annex")
+    await ben.send("/join civil", "#annex")
+    gateway.is_repaired = False
+    prompt = await ana.send('/poll "Adopt?" closes:"in 10 hours"', "#annex")
+    assert all(post.is_edited for post in prompt.step.posts), "only the page of the group"
+    await world.advance(hours=7)
+    gateway.is_repaired = True
+    response = await world.advance(hours=1)
+    assert "Adopt?" in response.get_post("#annex")
+    (message,) = response.list_dms("ana")
     assert "Adopt? closes Tue 1 Dec, 19:00 (in 144 minutes)." in message
-    assert not response.told("ben")
-    await ana.presses("More time")
-    assert isinstance(world.answer, Form)
-    assert (await ana.fills(world.answer, "#annex", until="in 3 days", reason="It came late.")).ok
-    assert "More time" not in (await ana.whispers("/inbox")).text
+    assert not response.list_dms("ben")
+    await ana.click("More time")
+    assert isinstance(world.last_response, Form)
+    assert (
+        await ana.submit_form(world.last_response, "#annex", until="in 3 days", reason="It came late.")
+    ).ok
+    assert "More time" not in (await ana.send_dm("/inbox")).text
 
 
-async def test_the_page_of_a_group_that_cannot_be_edited_is_posted_anew(world: World) -> None:
-    world.stage.recorder = gateway = Closed()
-    await world.restarts()
-    ana = world.person("ana")
-    await ana.says('/group create "Tea"')
-    gateway.edits = False
-    await ana.says('/action add "Minutes"')
+async def test_pinned_card_is_reposted_if_it_cannot_be_edited(world: World) -> None:
+    world.simulation.recorder = gateway = FailingGateway()
+    await world.restart()
+    ana = world.get_actor("ana")
+    await ana.send('/group create "Tea"')
+    gateway.can_edit = False
+    await ana.send('/action add "Minutes"')
     cards = [message for message in gateway.messages.values() if message.text.startswith("Tea\n")]
     assert ["Minutes" in card.text for card in cards] == [True]
 
 
-async def test_a_channel_in_which_we_are_not_keeps_nobody_in_the_group(world: World) -> None:
-    world.stage.recorder = gateway = Closed()
-    gateway.hindrance = DeliveryFailure.SHUT_OUT
-    await world.restarts()
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea"')
-    await ben.says("/join civil")
-    await ana.says("/group home add group:Tea", "#annex")
+async def test_inaccessible_channel_does_not_keep_a_departed_member_active(world: World) -> None:
+    world.simulation.recorder = gateway = FailingGateway()
+    gateway.failure = DeliveryFailure.NO_ACCESS
+    await world.restart()
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea"')
+    await ben.send("/join civil")
+    await ana.send("/group home add group:Tea", "#annex")
     leave_request = replace(
-        world.stage.callers.tells("ben"),
-        channel=ana.request("").channel,
-        known=PlatformInfo(sighting=MemberStatus(account("ben"), here=False)),
+        world.simulation.users.make_status_request("ben"),
+        channel=ana.make_request("").channel,
+        platform_info=PlatformInfo(member_status=MemberStatus(make_console_account("ben"), is_present=False)),
     )
-    await world.sends(leave_request)
-    assert "1 member left the channel: ben." in (await ana.whispers("/inbox")).text
+    await world.dispatch(leave_request)
+    assert "1 member left the channel: ben." in (await ana.send_dm("/inbox")).text
 
 
-async def test_after_our_silence_the_week_leads_to_all_decisions(world: World) -> None:
-    world.stage.recorder = gateway = Closed()
-    gateway.hindrance, gateway.mended = DeliveryFailure.SHUT_OUT, True
-    await world.restarts()
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea" rules:majority', "#annex")
-    await ben.says("/join", "#annex")
-    gateway.mended = False
+async def test_results_missed_during_an_outage_are_posted_and_listed(world: World) -> None:
+    world.simulation.recorder = gateway = FailingGateway()
+    gateway.failure, gateway.is_repaired = DeliveryFailure.NO_ACCESS, True
+    await world.restart()
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea" rules:majority', "#annex")
+    await ben.send("/join", "#annex")
+    gateway.is_repaired = False
     for number in range(1, 6):
-        await ana.says(f'/poll "Adopt {number}?" closes:"in 3 days"', "#annex")
+        await ana.send(f'/poll "Adopt {number}?" closes:"in 3 days"', "#annex")
         for actor in (ana, ben):
-            assert (await actor.says(f"/vote P-{number} yes", "#annex")).ok
-    await world.passes(days=7)
-    gateway.mended = True
-    posts = [post.text for post in (await world.passes(hours=2)).step.posts if post.channel == "#annex"]
+            assert (await actor.send(f"/vote P-{number} yes", "#annex")).ok
+    await world.advance(days=7)
+    gateway.is_repaired = True
+    posts = [post.text for post in (await world.advance(hours=2)).step.posts if post.channel == "#annex"]
     assert sum(post.count("Passed:") for post in posts) == 5
-    listed = (await ana.presses("Decisions")).text
+    listed = (await ana.click("Decisions")).text
     assert all(f"Adopt {number}?" in listed for number in range(1, 6))

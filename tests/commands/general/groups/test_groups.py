@@ -6,75 +6,83 @@ from dataclasses import replace
 
 import pytest
 
-from adapters.web.routes.public import Pages
+from adapters.web.routes.public import PublicPages
 from bot.engine.platform import HttpRequest
 from bot.errors import ErrorCode
 from bot.models.interactions import Form, PlatformInfo
 from storage.groups import groups
 from storage.session import UnitOfWork
-from tests.support.harness import Actor, Heard, World
-from tests.support.scenarios.new_groups import group_here, tea
+from tests.support.harness import Actor, InteractionResult, World
+from tests.support.scenarios.new_groups import create_empty_group, get_main_group_id
 
-USUAL = ["government", "private sector", "civil society", "technical community"]
+DEFAULT_STAKEHOLDERS = ["government", "private sector", "civil society", "technical community"]
 
 
-async def stakeholders(world: World) -> list[str]:
-    return await world.reads(
-        lambda tx: [stakeholder.name for stakeholder in groups.list_open_stakeholders(tx, group_here(tx))]
+async def list_stakeholder_names(world: World) -> list[str]:
+    return await world.read_db(
+        lambda tx: [
+            stakeholder.name for stakeholder in groups.list_open_stakeholders(tx, get_main_group_id(tx))
+        ]
     )
 
 
-async def says_as(actor: Actor, line: str, channel: str = "#main", **known: object) -> Heard:
+async def send_with_platform_info(
+    actor: Actor, line: str, channel: str = "#main", **overrides: object
+) -> InteractionResult:
     """Send a command with some of the platform's facts about the caller overridden."""
-    request = actor.request(line, channel)
-    platform_info: PlatformInfo = replace(request.known, **known)  # type: ignore[arg-type]
-    return Heard(await actor.world.stage.asks(actor.name, replace(request, known=platform_info)))
+    request = actor.make_request(line, channel)
+    platform_info: PlatformInfo = replace(request.platform_info, **overrides)  # type: ignore[arg-type]
+    return InteractionResult(
+        await actor.world.simulation.submit_request(actor.name, replace(request, platform_info=platform_info))
+    )
 
 
 # Creating
 
 
-async def test_a_typed_line_starts_a_group_with_the_usual_stakeholder_groups(world: World) -> None:
-    ana = world.person("ana")
-    created = await ana.says('/group create "Internet Access WG" zone:Nairobi')
+async def test_command_creates_a_group_with_the_default_stakeholder_groups(world: World) -> None:
+    ana = world.get_actor("ana")
+    created = await ana.send('/group create "Internet Access WG" zone:Nairobi')
     assert created.ok
     assert "Internet Access WG is ready." in created.text
     assert "Time zone: Nairobi. Language: English." in created.text
-    assert "Internet Access WG decides here" in created.post()
-    assert await stakeholders(world) == USUAL
-    assert "1 member decides by simple majority." in (await world.person("ben").says("/group show")).text
-    audit_log = (await ana.says("/record show")).text
+    assert "Internet Access WG decides here" in created.get_post()
+    assert await list_stakeholder_names(world) == DEFAULT_STAKEHOLDERS
+    assert "1 member decides by simple majority." in (await world.get_actor("ben").send("/group show")).text
+    audit_log = (await ana.send("/record show")).text
     assert "Group started: ana" in audit_log
 
 
-async def test_the_rules_say_whether_there_are_stakeholder_groups(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea" rules:consent')
-    assert await stakeholders(world) == []
-    assert "decides by consent" in (await ana.says("/group show")).text
-    assert "Welcome to Tea." in (await ben.presses("Join")).text
-    await ana.says('/group create "Standards" stakeholders:"users | vendors" rules:majority', "#standards")
-    assert "Users" in (await ana.says("/join", "#standards")).text
+async def test_charter_determines_whether_there_are_stakeholder_groups(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea" rules:consent')
+    assert await list_stakeholder_names(world) == []
+    assert "decides by consent" in (await ana.send("/group show")).text
+    assert "Welcome to Tea." in (await ben.click("Join")).text
+    await ana.send('/group create "Standards" stakeholders:"users | vendors" rules:majority', "#standards")
+    assert "Users" in (await ana.send("/join", "#standards")).text
 
 
-async def test_language_and_time_zone_come_from_the_founders_profile(world: World) -> None:
-    ana = world.person("ana")
-    created = await says_as(ana, '/group create "Accès"', timezone="Africa/Dakar", locale="fr-FR")
+async def test_language_and_timezone_default_to_the_founders_profile(world: World) -> None:
+    ana = world.get_actor("ana")
+    created = await send_with_platform_info(
+        ana, '/group create "Accès"', timezone="Africa/Dakar", locale="fr-FR"
+    )
     assert "Dakar" in created.text
     assert "français" in created.text
-    assert "société civile" in await stakeholders(world)
-    assert (await world.person("ben").says("/member join societe")).ok
+    assert "société civile" in await list_stakeholder_names(world)
+    assert (await world.get_actor("ben").send("/member join societe")).ok
 
 
-async def test_where_the_platform_tells_no_time_zone_the_window_asks_for_the_city(world: World) -> None:
-    ana = world.person("ana")
-    request = ana.request("/manage")
-    form = await world.sends(replace(request, known=replace(request.known, zone="")))
+async def test_form_asks_for_a_city_if_the_platform_reports_no_timezone(world: World) -> None:
+    ana = world.get_actor("ana")
+    request = ana.make_request("/manage")
+    form = await world.dispatch(replace(request, platform_info=replace(request.platform_info, timezone="")))
     assert [field.name for field in form.fields] == ["name", "rules", "zone", "turnout"]  # type: ignore[union-attr]
 
 
-async def test_a_group_that_cannot_be_is_not_begun(world: World) -> None:
-    ana = world.person("ana")
+async def test_invalid_input_creates_no_group(world: World) -> None:
+    ana = world.get_actor("ana")
     for line, code, expected in [
         ("/group create", ErrorCode.INCOMPLETE, "Set up this channel"),
         (f"/group create {'x' * 81}", ErrorCode.MALFORMED, "80"),
@@ -85,81 +93,84 @@ async def test_a_group_that_cannot_be_is_not_begun(world: World) -> None:
         ('/group create "Tea" stakeholders:"a | A"', ErrorCode.MALFORMED, "twice"),
         ('/group create "Tea\x07"', ErrorCode.MALFORMED, "control characters"),
     ]:
-        rejected = await ana.says(line)
-        assert rejected.why is code, line
+        rejected = await ana.send(line)
+        assert rejected.error_code is code, line
         assert expected in rejected.text
-        assert (await ana.says("/group show")).why is ErrorCode.NOT_FOUND
+        assert (await ana.send("/group show")).error_code is ErrorCode.NOT_FOUND
 
 
-async def test_one_channel_has_one_group_and_one_name_means_one(world: World) -> None:
-    ana, ben = await tea(world), world.person("ben")
-    taken = await ben.says('/group create "Coffee"')
+async def test_channel_and_name_must_be_unused(world: World) -> None:
+    ana, ben = await create_empty_group(world), world.get_actor("ben")
+    taken = await ben.send('/group create "Coffee"')
     assert taken.text == "Tea WG meets in this channel. Start yours in another one."
-    assert (await ben.says('/group create "TÉA  wg"', "#other")).why is ErrorCode.MALFORMED
-    assert (await ana.whispers('/group create "Tea"')).why is ErrorCode.CONFLICT
+    assert (await ben.send('/group create "TÉA  wg"', "#other")).error_code is ErrorCode.MALFORMED
+    assert (await ana.send_dm('/group create "Tea"')).error_code is ErrorCode.CONFLICT
 
 
-async def test_who_cannot_manage_the_channel_starts_no_group(world: World) -> None:
-    ben = world.person("ben")
+async def test_creating_a_group_requires_permission_to_manage_the_channel(world: World) -> None:
+    ben = world.get_actor("ben")
     for line in ('/group create "Tea"', "/manage"):
-        rejected = await says_as(ben, line, can_create_group=False)
-        assert rejected.why is ErrorCode.NOT_ALLOWED
+        rejected = await send_with_platform_info(ben, line, can_create_group=False)
+        assert rejected.error_code is ErrorCode.NOT_ALLOWED
         assert "Only people who can manage this channel" in rejected.text
-    assert "Start a group" not in (await says_as(ben, "/group show", can_create_group=False)).text
+    assert (
+        "Start a group"
+        not in (await send_with_platform_info(ben, "/group show", can_create_group=False)).text
+    )
 
 
-async def test_undo_closes_it_until_somebody_has_joined(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea"')
-    assert (await ana.presses("Undo")).ok
-    assert (await ana.says('/group create "Coffee"')).ok
-    await ben.says("/join government")
-    late = await ana.presses("Undo")
+async def test_creation_can_be_undone_until_someone_joins(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea"')
+    assert (await ana.click("Undo")).ok
+    assert (await ana.send('/group create "Coffee"')).ok
+    await ben.send("/join government")
+    late = await ana.click("Undo")
     assert late.text.startswith("Too late to undo this.")
-    response = await ana.presses("Close group")
-    assert response.why is ErrorCode.INCOMPLETE, "it asks first"
+    response = await ana.click("Close group")
+    assert response.error_code is ErrorCode.INCOMPLETE, "it asks first"
 
 
 # Workspace administrators
 
 
-async def test_an_administrator_frees_a_channel_in_the_open(world: World) -> None:
-    ana, boss = await tea(world), world.person("boss")
-    assert (await boss.says("/group home remove")).why is ErrorCode.NOT_ALLOWED
-    freed = await says_as(boss, "/group home remove", is_admin=True)
+async def test_administrator_can_free_a_channel_and_it_is_announced(world: World) -> None:
+    ana, boss = await create_empty_group(world), world.get_actor("boss")
+    assert (await boss.send("/group home remove")).error_code is ErrorCode.NOT_ALLOWED
+    freed = await send_with_platform_info(boss, "/group home remove", is_admin=True)
     assert freed.ok
-    assert freed.post() == "Tea WG no longer meets here. boss, an administrator, freed this channel."
-    assert (await boss.says('/group create "Coffee"')).ok
-    assert (await ana.says('/group home add group:"Tea WG"', "#elsewhere")).ok
+    assert freed.get_post() == "Tea WG no longer meets here. boss, an administrator, freed this channel."
+    assert (await boss.send('/group create "Coffee"')).ok
+    assert (await ana.send('/group home add group:"Tea WG"', "#elsewhere")).ok
     assert (
-        "Channel freed by an administrator: somebody" in (await ana.says("/record show", "#elsewhere")).text
+        "Channel freed by an administrator: somebody" in (await ana.send("/record show", "#elsewhere")).text
     )
 
 
-async def test_an_administrator_appoints_a_coordinator_in_the_open_and_nothing_else(world: World) -> None:
-    ana = await tea(world)
-    ben, boss = world.people("ben", "boss")
-    await ben.says("/join government")
-    menu = await says_as(boss, "/manage", is_admin=True)
+async def test_administrator_can_only_appoint_a_missing_coordinator(world: World) -> None:
+    ana = await create_empty_group(world)
+    ben, boss = world.get_actors("ben", "boss")
+    await ben.send("/join government")
+    menu = await send_with_platform_info(boss, "/manage", is_admin=True)
     assert menu.text.split()[:3] == ["Manage", "Tea", "WG"]
     assert "[1] People  [2] Channels" in menu.text
-    rejected = await says_as(boss, "/member role @ben facilitator", is_admin=True)
-    assert rejected.why is ErrorCode.NOT_ALLOWED
+    rejected = await send_with_platform_info(boss, "/member role @ben facilitator", is_admin=True)
+    assert rejected.error_code is ErrorCode.NOT_ALLOWED
     for line in (
         '/member remove @ben "x"',
         "/group set name:Mine",
         "/group home add",
         "/group close sure:yes",
     ):
-        assert not (await says_as(boss, line, is_admin=True)).ok, line
+        assert not (await send_with_platform_info(boss, line, is_admin=True)).ok, line
     assert (
         "only if none is left"
-        in (await says_as(boss, "/member role @ben coordinator", is_admin=True)).text
+        in (await send_with_platform_info(boss, "/member role @ben coordinator", is_admin=True)).text
     )
-    await ana.leaves()
-    appointed = await says_as(boss, "/member role @ben coordinator", is_admin=True)
-    assert appointed.post() == "ben coordinates Tea WG now. boss, an administrator, decided this."
-    assert (await ben.says("/group set name:Ours")).ok
+    await ana.leave_workspace()
+    appointed = await send_with_platform_info(boss, "/member role @ben coordinator", is_admin=True)
+    assert appointed.get_post() == "ben coordinates Tea WG now. boss, an administrator, decided this."
+    assert (await ben.send("/group set name:Ours")).ok
 
 
 # Settings
@@ -171,171 +182,173 @@ async def test_an_administrator_appoints_a_coordinator_in_the_open_and_nothing_e
 )
 async def test_undo_restores_the_old_value_of_a_setting(world: World, setting: str) -> None:
     def read_settings(tx: UnitOfWork) -> dict[str, object]:
-        return groups.get_row(tx, 1).model_dump(exclude={"audit_seq", "audit_hash", "last_entry_at"})
+        return groups.get_group_row(tx, 1).model_dump(exclude={"audit_seq", "audit_hash", "last_entry_at"})
 
-    ana = await tea(world)
-    await ana.says("/group set about:Leaves")
+    ana = await create_empty_group(world)
+    await ana.send("/group set about:Leaves")
     before = await world.app.store.read(read_settings)
-    await ana.says(f"/group set {setting}")
+    await ana.send(f"/group set {setting}")
     assert await world.app.store.read(read_settings) != before
-    assert (await ana.says("/undo")).ok
+    assert (await ana.send("/undo")).ok
     assert await world.app.store.read(read_settings) == before
 
 
-async def test_settings_are_changed_and_taken_back(world: World) -> None:
-    ana = await tea(world)
-    changed = await ana.says("/group set zone:Paris joining:approved")
+async def test_settings_are_changed_atomically_and_can_be_undone(world: World) -> None:
+    ana = await create_empty_group(world)
+    changed = await ana.send("/group set zone:Paris joining:approved")
     assert changed.text.startswith("Saved: Time zone: Paris\nJoining: a coordinator lets people in")
-    assert (await ana.presses("Undo")).ok
-    assert "Time zone: UTC" in (await ana.says("/group set")).text
-    rejected = await ana.says("/group set name:Coffee zone:nowhere")
-    assert rejected.why is ErrorCode.MALFORMED
-    assert "Tea WG" in (await ana.says("/group show")).text, "all or nothing"
-    unclear = await ana.says("/group set name Coffee zone Paris")
-    assert unclear.why is ErrorCode.INCOMPLETE
+    assert (await ana.click("Undo")).ok
+    assert "Time zone: UTC" in (await ana.send("/group set")).text
+    rejected = await ana.send("/group set name:Coffee zone:nowhere")
+    assert rejected.error_code is ErrorCode.MALFORMED
+    assert "Tea WG" in (await ana.send("/group show")).text, "all or nothing"
+    unclear = await ana.send("/group set name Coffee zone Paris")
+    assert unclear.error_code is ErrorCode.INCOMPLETE
 
 
-async def test_stakeholder_groups_are_replaced_renamed_and_never_lost(world: World) -> None:
-    ana = await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
-    rejected = await ana.says('/group set stakeholders:"users | vendors"')
-    assert rejected.why is ErrorCode.MALFORMED
+async def test_stakeholder_groups_can_be_renamed_but_not_removed_while_in_use(world: World) -> None:
+    ana = await create_empty_group(world)
+    ben = world.get_actor("ben")
+    await ben.send("/join government")
+    rejected = await ana.send('/group set stakeholders:"users | vendors"')
+    assert rejected.error_code is ErrorCode.MALFORMED
     assert "1 person" in rejected.text
-    assert (await ana.says('/group set stakeholders:"government > states | users"')).ok
-    assert "represent: states" in (await ben.says("/member show")).text
-    assert (await world.person("cleo").says("/join private sector")).why is ErrorCode.NOT_FOUND
+    assert (await ana.send('/group set stakeholders:"government > states | users"')).ok
+    assert "represent: states" in (await ben.send("/member show")).text
+    assert (await world.get_actor("cleo").send("/join private sector")).error_code is ErrorCode.NOT_FOUND
     # A stakeholder group that was removed can be added again.
-    assert (await ana.says('/group set stakeholders:"states | users | private sector"')).ok
-    assert (await world.person("cleo").says("/join private sector")).ok
+    assert (await ana.send('/group set stakeholders:"states | users | private sector"')).ok
+    assert (await world.get_actor("cleo").send("/join private sector")).ok
 
 
-async def test_a_group_can_do_without_stakeholder_groups(world: World) -> None:
-    ana = await tea(world)
-    assert (await ana.says("/group set stakeholders:none")).text == "Saved: Stakeholder groups: none"
-    assert await stakeholders(world) == []
-    assert (await ana.says('/group set stakeholders:"users | vendors"')).ok
-    await ana.says("/group set")
-    await ana.presses("Change settings")
-    form = world.answer
+async def test_all_stakeholder_groups_can_be_removed(world: World) -> None:
+    ana = await create_empty_group(world)
+    assert (await ana.send("/group set stakeholders:none")).text == "Saved: Stakeholder groups: none"
+    assert await list_stakeholder_names(world) == []
+    assert (await ana.send('/group set stakeholders:"users | vendors"')).ok
+    await ana.send("/group set")
+    await ana.click("Change settings")
+    form = world.last_response
     assert isinstance(form, Form)
     filled = {field.name: field.value for field in form.fields}
-    assert (await ana.fills(form, **{**filled, "stakeholders": ""})).ok
-    assert await stakeholders(world) == []
+    assert (await ana.submit_form(form, **{**filled, "stakeholders": ""})).ok
+    assert await list_stakeholder_names(world) == []
 
 
-async def test_a_public_page_is_announced_two_days_before(world: World) -> None:
-    ana = await tea(world)
-    await ana.says("/group set")
-    assert (await ana.presses("Public page")).why is ErrorCode.INCOMPLETE
-    form = world.answer
-    published = await ana.fills(form, address="tea")  # type: ignore[arg-type]
+async def test_public_page_is_announced_two_days_in_advance(world: World) -> None:
+    ana = await create_empty_group(world)
+    await ana.send("/group set")
+    assert (await ana.click("Public page")).error_code is ErrorCode.INCOMPLETE
+    form = world.last_response
+    published = await ana.submit_form(form, address="tea")  # type: ignore[arg-type]
     assert published.text.startswith("Saved: Public page: tea, from Thu 3 Dec")
-    assert "From Thu 3 Dec, everybody on the web can read" in published.post()
-    assert "leaves, from Thu 3 Dec" in (await ana.says("/group set address:leaves")).text
-    await ana.says("/group set")
-    assert "stays hidden" in (await ana.presses("Public page")).text
-    assert (await ana.presses("Remove public page")).post() == "This group has no public page now."
-    await ana.says('/group create "Coffee"', "#coffee")
-    taken = await ana.says("/group set public:yes address:tea", "#coffee")
+    assert "From Thu 3 Dec, everybody on the web can read" in published.get_post()
+    assert "leaves, from Thu 3 Dec" in (await ana.send("/group set address:leaves")).text
+    await ana.send("/group set")
+    assert "stays hidden" in (await ana.click("Public page")).text
+    assert (await ana.click("Remove public page")).get_post() == "This group has no public page now."
+    await ana.send('/group create "Coffee"', "#coffee")
+    taken = await ana.send("/group set public:yes address:tea", "#coffee")
     assert "Another group has this address." in taken.text
-    new = await ana.says('/group create "Tea" zone:Dakar public:yes', "#black")
+    new = await ana.send('/group create "Tea" zone:Dakar public:yes', "#black")
     assert "From Thu 3 Dec, everybody on the web can read" in "".join(new.posts)
 
 
 # Closing
 
 
-async def test_closing_asks_first_and_is_for_good(world: World) -> None:
-    ana = await tea(world)
-    response = await ana.says('/group close "We are done."')
-    assert response.why is ErrorCode.INCOMPLETE
+async def test_closing_needs_confirmation_and_is_permanent(world: World) -> None:
+    ana = await create_empty_group(world)
+    response = await ana.send('/group close "We are done."')
+    assert response.error_code is ErrorCode.INCOMPLETE
     assert "This cannot be undone." in response.text
-    closed = await ana.says('/group close "We are done." sure:yes')
-    assert closed.post() == "Tea WG is closed. Its record can still be read.\nWe are done."
-    assert "Set up this channel" in (await world.person("zoe").says("/manage")).text
+    closed = await ana.send('/group close "We are done." sure:yes')
+    assert closed.get_post() == "Tea WG is closed. Its record can still be read.\nWe are done."
+    assert "Set up this channel" in (await world.get_actor("zoe").send("/manage")).text
     for line in ("/join government", "/group set zone:Paris", "/member leave"):
-        assert (await ana.says(line)).why is ErrorCode.CONFLICT, line
-    assert "Closed. Its record can still be read." in (await ana.says("/group show")).text
-    assert (await world.person("ben").says('/group create "Coffee"')).ok, "the channel is free for another"
-    assert "Closed." in (await ana.whispers('/group show group:"Tea WG"')).text
+        assert (await ana.send(line)).error_code is ErrorCode.CONFLICT, line
+    assert "Closed. Its record can still be read." in (await ana.send("/group show")).text
+    assert (await world.get_actor("ben").send('/group create "Coffee"')).ok, "the channel is free for another"
+    assert "Closed." in (await ana.send_dm('/group show group:"Tea WG"')).text
 
 
-async def test_in_a_private_message_one_is_asked_which_group(world: World) -> None:
-    ana = await tea(world)
-    await ana.says('/group create "Coffee"', "#coffee")
-    assert (await ana.whispers('/action "Sugar" tomorrow')).text.startswith("Which group do you mean?")
-    assert "Added: Sugar." in (await ana.presses("Tea WG")).text
-    await ana.whispers("/manage")
-    assert (await ana.presses("Coffee")).text.startswith("Manage Coffee")
+async def test_direct_message_asks_which_group_is_meant(world: World) -> None:
+    ana = await create_empty_group(world)
+    await ana.send('/group create "Coffee"', "#coffee")
+    assert (await ana.send_dm('/action "Sugar" tomorrow')).text.startswith("Which group do you mean?")
+    assert "Added: Sugar." in (await ana.click("Tea WG")).text
+    await ana.send_dm("/manage")
+    assert (await ana.click("Coffee")).text.startswith("Manage Coffee")
 
 
-async def test_a_group_with_an_open_poll_does_not_close(world: World) -> None:
-    ana = await tea(world)
-    await ana.says('/poll open "More tea?"')
+async def test_group_with_an_open_poll_cannot_be_closed(world: World) -> None:
+    ana = await create_empty_group(world)
+    await ana.send('/poll open "More tea?"')
     for line in ('/group close "over"', "/group close reason:over sure:yes"):
-        rejected = await ana.says(line)
-        assert rejected.why is ErrorCode.CONFLICT, "nobody is asked first what would be refused"
+        rejected = await ana.send(line)
+        assert rejected.error_code is ErrorCode.CONFLICT, "nobody is asked first what would be refused"
         assert "P-1" in rejected.text
-    assert (await ana.says('/poll withdraw P-1 "Enough tea."')).ok
-    assert (await ana.says("/group close reason:over sure:yes")).ok
+    assert (await ana.send('/poll withdraw P-1 "Enough tea."')).ok
+    assert (await ana.send("/group close reason:over sure:yes")).ok
 
 
 @pytest.mark.parametrize(
     "line", ["/group set zone:Paris", "/group home", "/group close x sure:yes", "/manage"]
 )
-async def test_only_a_coordinator_manages_a_group(world: World, line: str) -> None:
-    await tea(world)
-    ben, cleo = world.people("ben", "cleo")
-    await ben.says("/join government")
-    rejected = await ben.says(line)
-    assert rejected.why is ErrorCode.NOT_ALLOWED
+async def test_only_a_coordinator_can_manage_a_group(world: World, line: str) -> None:
+    await create_empty_group(world)
+    ben, cleo = world.get_actors("ben", "cleo")
+    await ben.send("/join government")
+    rejected = await ben.send(line)
+    assert rejected.error_code is ErrorCode.NOT_ALLOWED
     assert rejected.text == "Only a coordinator can do this: ana."
-    assert (await cleo.says(line)).why is ErrorCode.NOT_ALLOWED
+    assert (await cleo.send(line)).error_code is ErrorCode.NOT_ALLOWED
 
 
 # Choosing the group
 
 
-async def test_a_window_asks_in_private_for_which_of_ones_groups_it_is(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    assert (await ana.says('/group create "Tea"')).ok
-    assert (await ana.says('/group create "Coffee"', "#coffee")).ok
-    form = await ana.opens("/poll open", "dm")
+async def test_form_in_a_direct_message_asks_for_the_group(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    assert (await ana.send('/group create "Tea"')).ok
+    assert (await ana.send('/group create "Coffee"', "#coffee")).ok
+    form = await ana.open_form("/poll open", "dm")
     (field,) = form.fields
     assert [choice.value for choice in field.choices] == ["Coffee", "Tea"]
-    assert (await ana.fills(form, "dm", group="Coffee")).why is ErrorCode.INCOMPLETE
-    opened = await ana.fills(await ana.opens("/poll open group:Coffee", "dm"), "dm", question="Black?")
+    assert (await ana.submit_form(form, "dm", group="Coffee")).error_code is ErrorCode.INCOMPLETE
+    opened = await ana.submit_form(
+        await ana.open_form("/poll open group:Coffee", "dm"), "dm", question="Black?"
+    )
     assert opened.ok, opened.text
-    assert "Black?" in opened.post("#coffee")
+    assert "Black?" in opened.get_post("#coffee")
     assert (
-        await ben.whispers("/poll open")
+        await ben.send_dm("/poll open")
     ).text == "You are in no group yet. Type this in the channel of a group."
     # A channel without a group does not offer a choice of groups.
-    assert "No group meets in this channel." in (await ana.says("/poll open", "#other")).text
+    assert "No group meets in this channel." in (await ana.send("/poll open", "#other")).text
 
 
-async def test_public_groups_are_listed_page_by_page(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
+async def test_public_groups_are_paginated(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
     for number in range(10, 22):
-        await ana.says(f"/group create Tea{number}", f"#tea{number}")
-        await ana.says(f"/group set address:tea{number} public:yes", f"#tea{number}")
-    await ana.says("/group set public:no", "#tea10")
-    await world.passes(days=8)
-    first = (await ben.says("/group list")).text
+        await ana.send(f"/group create Tea{number}", f"#tea{number}")
+        await ana.send(f"/group set address:tea{number} public:yes", f"#tea{number}")
+    await ana.send("/group set public:no", "#tea10")
+    await world.advance(days=8)
+    first = (await ben.send("/group list")).text
     assert ["Tea10" in first, "Tea11" in first, "Tea20" in first, "Tea21" in first] == [
         False,
         True,
         True,
         False,
     ]
-    last = (await ben.presses("Next page")).text
+    last = (await ben.click("Next page")).text
     assert "Tea21" in last
     assert "Next page" not in last
 
-    pages = Pages(world.app.engine, "https://forum.example.org")
+    pages = PublicPages(world.app.engine, "https://forum.example.org")
     first_page, second_page, invalid_page = [
-        (await pages.answer(HttpRequest("GET", "/", query, {}, b""))).body.decode()
+        (await pages.handle_request(HttpRequest("GET", "/", query, {}, b""))).body.decode()
         for query in ({}, {"page": "2"}, {"page": "x"})
     ]
     assert 'href="/?page=2"' in first_page

@@ -6,37 +6,39 @@ import pytest
 
 from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
-from tests.support.scenarios.new_groups import tea
-from tests.support.snapshot import played_once
+from tests.support.scenarios.new_groups import create_empty_group
+from tests.support.snapshot import cached_setup
 
 
-@played_once
-async def two(world: World) -> tuple[Actor, Actor]:
-    ana, ben = await tea(world), world.person("ben")
-    await ben.says("/join government")
+@cached_setup
+async def create_group_with_ben(world: World) -> tuple[Actor, Actor]:
+    ana, ben = await create_empty_group(world), world.get_actor("ben")
+    await ben.send("/join government")
     return ana, ben
 
 
-async def test_absences_are_noted_united_and_taken_back(world: World) -> None:
-    _, ben = await two(world)
-    assert (await ben.says("/away friday")).text.startswith("You are away until Fri 4 Dec.")
-    assert "You are here." in (await ben.presses("Undo")).text
-    recorded = await ben.says("/away since:monday until:friday")
+async def test_absences_are_recorded_merged_and_withdrawn(world: World) -> None:
+    _, ben = await create_group_with_ben(world)
+    assert (await ben.send("/away friday")).text.startswith("You are away until Fri 4 Dec.")
+    assert "You are here." in (await ben.click("Undo")).text
+    recorded = await ben.send("/away since:monday until:friday")
     assert recorded.text.startswith("You are away from Mon 7 Dec until Fri 11 Dec.")
-    longer = await ben.says("/away 2026-12-10 2026-12-20")
+    longer = await ben.send("/away 2026-12-10 2026-12-20")
     assert longer.text.startswith("You are away from Mon 7 Dec until Sun 20 Dec.")
-    assert (await ben.says("/away 2026-12-09 2026-12-10")).why is ErrorCode.CONFLICT, "that is known already"
-    apart = await ben.says("/away 2027-01-04 2027-01-05")
+    assert (await ben.send("/away 2026-12-09 2026-12-10")).error_code is ErrorCode.CONFLICT, (
+        "that is known already"
+    )
+    apart = await ben.send("/away 2027-01-04 2027-01-05")
     assert apart.text.count("You are away") == 2
-    assert "You are here." in (await ben.says("/away 2026-12-01 2027-01-31 back:yes")).text
-    assert (await ben.says("/away 2026-12-01 2026-12-31 back:yes")).why is ErrorCode.CONFLICT
+    assert "You are here." in (await ben.send("/away 2026-12-01 2027-01-31 back:yes")).text
+    assert (await ben.send("/away 2026-12-01 2026-12-31 back:yes")).error_code is ErrorCode.CONFLICT
 
 
-async def test_an_earlier_end_brings_back_who_is_away(world: World) -> None:
-    _, ben = await two(world)
-    await ben.says('/away until:"10 january"')
-    assert (await ben.says('/away until:"3 december"')).text.startswith("You are away until Thu 3 Dec.")
-    assert "Sun 10 Jan" in (await ben.says('/away until:"10 january"')).text
+async def test_earlier_end_date_shortens_a_current_absence(world: World) -> None:
+    _, ben = await create_group_with_ben(world)
+    await ben.send('/away until:"10 january"')
+    assert (await ben.send('/away until:"3 december"')).text.startswith("You are away until Thu 3 Dec.")
+    assert "Sun 10 Jan" in (await ben.send('/away until:"10 january"')).text
 
 
 @pytest.mark.parametrize(
@@ -72,9 +74,9 @@ async def test_an_earlier_end_brings_back_who_is_away(world: World) -> None:
         ("25 november - 3 december", "until Thu 3 Dec"),
     ],
 )
-async def test_first_and_last_day_in_one_phrase(world: World, text: str, expected: str) -> None:
-    _, ben = await two(world)
-    assert (await ben.says(f"/away {text}")).text.startswith(f"You are away {expected}.")
+async def test_date_range_is_parsed_from_one_phrase(world: World, text: str, expected: str) -> None:
+    _, ben = await create_group_with_ben(world)
+    assert (await ben.send(f"/away {text}")).text.startswith(f"You are away {expected}.")
 
 
 @pytest.mark.parametrize(
@@ -88,57 +90,57 @@ async def test_first_and_last_day_in_one_phrase(world: World, text: str, expecte
         "until 25 november",
     ],
 )
-async def test_days_that_may_mean_others_are_asked_about(world: World, text: str) -> None:
-    _, ben = await two(world)
-    assert (await ben.says(f"/away {text}")).why is ErrorCode.MALFORMED
+async def test_ambiguous_dates_are_rejected(world: World, text: str) -> None:
+    _, ben = await create_group_with_ben(world)
+    assert (await ben.send(f"/away {text}")).error_code is ErrorCode.MALFORMED
 
 
 @pytest.mark.parametrize("again", ["until 9 december", "7-9 dec", "from monday until 9 december"])
-async def test_a_new_end_counts_for_an_absence_ahead_too(world: World, again: str) -> None:
-    _, ben = await two(world)
-    await ben.says("/away next week")
-    assert "from Mon 7 Dec until Wed 9 Dec." in (await ben.says(f"/away {again}")).text
-    assert "until Fri 11 Dec." in (await ben.presses("Undo")).text
-    assert "until Wed 9 Dec." in (await ben.says(f"/away {again}")).text
-    assert "Wed 9 Dec" in (await ben.says("/away 8-9 dec")).text, "that is known already, and told"
+async def test_new_end_date_applies_to_a_future_absence(world: World, again: str) -> None:
+    _, ben = await create_group_with_ben(world)
+    await ben.send("/away next week")
+    assert "from Mon 7 Dec until Wed 9 Dec." in (await ben.send(f"/away {again}")).text
+    assert "until Fri 11 Dec." in (await ben.click("Undo")).text
+    assert "until Wed 9 Dec." in (await ben.send(f"/away {again}")).text
+    assert "Wed 9 Dec" in (await ben.send("/away 8-9 dec")).text, "that is known already, and told"
 
 
 @pytest.mark.parametrize("line", ["/back", "/away back"])
-async def test_coming_back_early_is_one_step(world: World, line: str) -> None:
-    _, ben = await two(world)
-    await ben.says("/away friday")
-    await world.passes(days=1)
-    assert (await ben.says(line)).text.startswith("You are here.")
-    assert (await ben.presses("Undo")).text.startswith("Undone. You are away until Fri 4 Dec.")
-    await ben.says("/away")
-    assert (await ben.presses("I am back")).text.startswith("You are here.")
-    assert (await ben.says(line)).text == "You are here already."
+async def test_one_command_ends_an_absence_early(world: World, line: str) -> None:
+    _, ben = await create_group_with_ben(world)
+    await ben.send("/away friday")
+    await world.advance(days=1)
+    assert (await ben.send(line)).text.startswith("You are here.")
+    assert (await ben.click("Undo")).text.startswith("Undone. You are away until Fri 4 Dec.")
+    await ben.send("/away")
+    assert (await ben.click("I am back")).text.startswith("You are here.")
+    assert (await ben.send(line)).text == "You are here already."
 
 
-async def test_undo_of_a_longer_absence_leaves_the_first_one(world: World) -> None:
-    _, ben = await two(world)
-    await ben.says("/away friday")
-    assert "until Mon 21 Dec." in (await ben.says("/away 3 weeks")).text
-    assert (await ben.presses("Undo")).text.startswith("Undone. You are away until Fri 4 Dec.")
+async def test_undoing_an_extension_restores_the_original_absence(world: World) -> None:
+    _, ben = await create_group_with_ben(world)
+    await ben.send("/away friday")
+    assert "until Mon 21 Dec." in (await ben.send("/away 3 weeks")).text
+    assert (await ben.click("Undo")).text.startswith("Undone. You are away until Fri 4 Dec.")
 
 
-async def test_the_list_shows_who_is_away(world: World) -> None:
-    ana, ben = await two(world)
-    await ben.says("/away tomorrow")
-    assert "ben (away until Wed 2 Dec)" in (await ana.says("/member list")).text
-    await world.passes(days=2)
-    assert "away until" not in (await ana.says("/member list")).text
+async def test_member_list_shows_absences(world: World) -> None:
+    ana, ben = await create_group_with_ben(world)
+    await ben.send("/away tomorrow")
+    assert "ben (away until Wed 2 Dec)" in (await ana.send("/member list")).text
+    await world.advance(days=2)
+    assert "away until" not in (await ana.send("/member list")).text
 
 
-async def test_a_coordinator_notes_the_absence_of_another(world: World) -> None:
-    ana = await tea(world)
-    await world.person("ben").says("/join government")
-    assert "ben is away" in (await ana.says("/away since:monday until:friday who:@ben")).text
-    assert "ben is here" in (await ana.presses("Undo")).text
+async def test_coordinator_can_record_another_members_absence(world: World) -> None:
+    ana = await create_empty_group(world)
+    await world.get_actor("ben").send("/join government")
+    assert "ben is away" in (await ana.send("/away since:monday until:friday who:@ben")).text
+    assert "ben is here" in (await ana.click("Undo")).text
 
 
-async def test_an_absence_that_cannot_be_is_refused(world: World) -> None:
-    ana = await tea(world)
+async def test_invalid_absence_is_rejected(world: World) -> None:
+    ana = await create_empty_group(world)
     for line, code, expected in [
         ("/member away since:2026-12-10 until:2026-12-09", ErrorCode.MALFORMED, "is before"),
         ("/member away since:2026-11-01 until:2026-11-30", ErrorCode.MALFORMED, "has passed"),
@@ -147,57 +149,57 @@ async def test_an_absence_that_cannot_be_is_refused(world: World) -> None:
         ("/member away since:today", ErrorCode.INCOMPLETE, "Last day away"),
         ("/member away until:tomorrow who:@zoe", ErrorCode.NOT_FOUND, "zoe"),
     ]:
-        rejected = await ana.says(line)
-        assert rejected.why is code, line
+        rejected = await ana.send(line)
+        assert rejected.error_code is code, line
         assert expected in rejected.text
-        assert "away until" not in (await ana.says("/member list")).text
+        assert "away until" not in (await ana.send("/member list")).text
 
 
-async def test_nobody_is_written_to_who_is_away(world: World) -> None:
-    ana, ben = await two(world)
-    assert (await ben.says('/away "4 december"')).text.startswith("You are away until Fri 4 Dec.")
-    await ana.says('/action "Draft the summary" @ben "10 december"')
-    assert (await world.passes(days=5)).told("ben") == []
-    (message,) = (await world.passes(days=2)).told("ben")  # Monday morning.
+async def test_absent_member_gets_no_notifications(world: World) -> None:
+    ana, ben = await create_group_with_ben(world)
+    assert (await ben.send('/away "4 december"')).text.startswith("You are away until Fri 4 Dec.")
+    await ana.send('/action "Draft the summary" @ben "10 december"')
+    assert (await world.advance(days=5)).list_dms("ben") == []
+    (message,) = (await world.advance(days=2)).list_dms("ben")  # Monday morning.
     assert "New for you: Draft the summary." in message
 
 
-async def test_who_is_away_from_one_group_hears_of_the_others(world: World) -> None:
-    ana, ben = await tea(world), world.person("ben")
-    await ana.says('/group create "Coffee"', "#coffee")
+async def test_absence_from_one_group_does_not_mute_other_groups(world: World) -> None:
+    ana, ben = await create_empty_group(world), world.get_actor("ben")
+    await ana.send('/group create "Coffee"', "#coffee")
     for channel in ("#main", "#coffee"):
-        await ben.says("/join government", channel)
-    await ben.says("/away friday")
-    await ana.says('/action "Boil water" @ben "10 december"')
-    await ana.says('/action "Grind beans" @ben "10 december"', "#coffee")
-    assert ["Boil" in text for text in (await world.passes(days=3)).told("ben")] == [False]
-    assert ["Boil" in text for text in (await world.passes(days=3)).told("ben")] == [True]
+        await ben.send("/join government", channel)
+    await ben.send("/away friday")
+    await ana.send('/action "Boil water" @ben "10 december"')
+    await ana.send('/action "Grind beans" @ben "10 december"', "#coffee")
+    assert ["Boil" in text for text in (await world.advance(days=3)).list_dms("ben")] == [False]
+    assert ["Boil" in text for text in (await world.advance(days=3)).list_dms("ben")] == [True]
 
 
-async def test_one_press_says_the_same_to_another_group(world: World) -> None:
-    ana = await tea(world)
-    await ana.says('/group create "Coffee"', "#coffee")
-    response = await ana.says("/away friday")
+async def test_button_copies_an_absence_to_another_group(world: World) -> None:
+    ana = await create_empty_group(world)
+    await ana.send('/group create "Coffee"', "#coffee")
+    response = await ana.send("/away friday")
     assert response.text == "You are away until Fri 4 Dec.\n[1] Undo  [2] Also in Coffee"
-    assert (await ana.presses("Also in Coffee")).text == "You are away until Fri 4 Dec.\n[1] Undo"
-    assert "away until Fri 4 Dec" in (await ana.says("/member list", "#coffee")).text
-    assert (await ana.says("/back")).text == "You are here.\n[1] Undo  [2] Also in Coffee"
-    assert (await ana.presses("Also in Coffee")).text == "You are here.\n[1] Undo"
+    assert (await ana.click("Also in Coffee")).text == "You are away until Fri 4 Dec.\n[1] Undo"
+    assert "away until Fri 4 Dec" in (await ana.send("/member list", "#coffee")).text
+    assert (await ana.send("/back")).text == "You are here.\n[1] Undo  [2] Also in Coffee"
+    assert (await ana.click("Also in Coffee")).text == "You are here.\n[1] Undo"
 
 
-async def test_a_private_message_says_it_to_all_groups(world: World) -> None:
-    ana, ben = await tea(world), world.person("ben")
-    await ana.says("/group set zone:Nairobi")
-    await ana.says('/group create "Coffee"', "#coffee")
+async def test_absence_in_a_direct_message_applies_to_all_groups(world: World) -> None:
+    ana, ben = await create_empty_group(world), world.get_actor("ben")
+    await ana.send("/group set zone:Nairobi")
+    await ana.send('/group create "Coffee"', "#coffee")
     for channel in ("#main", "#coffee"):
-        await ben.says("/join government", channel)
-    assert "Time zone: Nairobi" in (await ben.whispers("/settings")).text, "as in the first group"
-    assert (await ben.whispers("/away friday")).text == "You are away until Fri 4 Dec.\n[1] Undo"
-    assert (await ben.presses("Undo")).text == "Undone. You are here.\n[1] Undo"
-    await ben.whispers("/away friday")
+        await ben.send("/join government", channel)
+    assert "Time zone: Nairobi" in (await ben.send_dm("/settings")).text, "as in the first group"
+    assert (await ben.send_dm("/away friday")).text == "You are away until Fri 4 Dec.\n[1] Undo"
+    assert (await ben.click("Undo")).text == "Undone. You are here.\n[1] Undo"
+    await ben.send_dm("/away friday")
     for channel in ("#main", "#coffee"):
-        assert "away until Fri 4 Dec" in (await ben.says("/member list", channel)).text
-    assert "away until Fri 4 Dec.\n[1] I am back" in (await ben.whispers("/away")).text
-    assert (await ben.whispers("/back")).text == "You are here.\n[1] Undo"
-    assert (await ben.whispers("/back")).text == "You are here already."
-    assert (await world.person("zoe").whispers("/away friday")).why is ErrorCode.NOT_FOUND
+        assert "away until Fri 4 Dec" in (await ben.send("/member list", channel)).text
+    assert "away until Fri 4 Dec.\n[1] I am back" in (await ben.send_dm("/away")).text
+    assert (await ben.send_dm("/back")).text == "You are here.\n[1] Undo"
+    assert (await ben.send_dm("/back")).text == "You are here already."
+    assert (await world.get_actor("zoe").send_dm("/away friday")).error_code is ErrorCode.NOT_FOUND

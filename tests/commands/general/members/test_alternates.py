@@ -6,53 +6,56 @@ import pytest
 
 from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
-from tests.support.scenarios.alternates import with_eve
-from tests.support.scenarios.poll_group import GOVERNMENT, entries, facts
-from tests.support.snapshot import played_once
+from tests.support.scenarios.alternates import create_group_with_alternate
+from tests.support.scenarios.poll_group import GOVERNMENT, list_audit_facts, list_audit_kinds
+from tests.support.snapshot import cached_setup
 
-SURE = "sure:yes"
+CONFIRMED = "sure:yes"
 
 
 # Appointing
 
 
-async def test_asked_and_accepted(world: World) -> None:
-    _, ben, _, eve = await with_eve(world, agreed=False)
-    assert (await ben.says("/member alternate @eve")).text == "eve is asked to be your substitute."
-    assert "ben asks you to vote for them in Tea when they cannot." in (await eve.whispers("/inbox")).text
-    await world.restarts()
-    assert (await eve.presses("Accept")).ok
-    assert "Substitute: eve" in (await ben.says("/member show")).text
-    assert "asks you" not in (await eve.whispers("/inbox")).text
-    assert (await entries(world, "#2"))[-2:] == ["member.alternate_asked", "member.alternate_accepted"]
-    assert await facts(world, "member.alternate_accepted") == [{"participant": 2, "alternate": 4}]
+async def test_alternate_can_accept_a_request(world: World) -> None:
+    _, ben, _, eve = await create_group_with_alternate(world, agreed=False)
+    assert (await ben.send("/member alternate @eve")).text == "eve is asked to be your substitute."
+    assert "ben asks you to vote for them in Tea when they cannot." in (await eve.send_dm("/inbox")).text
+    await world.restart()
+    assert (await eve.click("Accept")).ok
+    assert "Substitute: eve" in (await ben.send("/member show")).text
+    assert "asks you" not in (await eve.send_dm("/inbox")).text
+    assert (await list_audit_kinds(world, "#2"))[-2:] == [
+        "member.alternate_asked",
+        "member.alternate_accepted",
+    ]
+    assert await list_audit_facts(world, "member.alternate_accepted") == [{"participant": 2, "alternate": 4}]
 
 
-async def test_declined_and_asked_again(world: World) -> None:
-    _, ben, _, eve = await with_eve(world, agreed=False)
-    await ben.says("/member alternate @eve")
-    await eve.whispers("/inbox")
-    assert (await eve.presses("Decline")).ok
-    assert "Substitute: none" in (await ben.says("/member show")).text
-    assert (await eve.says("/member alternate @ben change:accept")).why is ErrorCode.NOT_FOUND
-    assert (await ben.says("/member alternate @eve")).ok
+async def test_declined_request_can_be_repeated(world: World) -> None:
+    _, ben, _, eve = await create_group_with_alternate(world, agreed=False)
+    await ben.send("/member alternate @eve")
+    await eve.send_dm("/inbox")
+    assert (await eve.click("Decline")).ok
+    assert "Substitute: none" in (await ben.send("/member show")).text
+    assert (await eve.send("/member alternate @ben change:accept")).error_code is ErrorCode.NOT_FOUND
+    assert (await ben.send("/member alternate @eve")).ok
 
 
 @pytest.mark.parametrize("ended_by", ["ben", "eve"])
-async def test_either_of_them_ends_it(world: World, ended_by: str) -> None:
-    _, ben, _, eve = await with_eve(world)
+async def test_either_party_can_end_the_arrangement(world: World, ended_by: str) -> None:
+    _, ben, _, eve = await create_group_with_alternate(world)
     actor, other = (ben, eve) if ended_by == "ben" else (eve, ben)
-    ended = await actor.says(f"/member alternate @{other.name} change:end")
+    ended = await actor.send(f"/member alternate @{other.name} change:end")
     assert ended.ok
-    assert "Substitute: none" in (await ben.says("/member show")).text
-    assert (await entries(world))[-1] == "member.alternate_ended"
-    assert (await actor.says(f"/member alternate @{other.name} change:end")).why is ErrorCode.NOT_FOUND
+    assert "Substitute: none" in (await ben.send("/member show")).text
+    assert (await list_audit_kinds(world))[-1] == "member.alternate_ended"
+    assert (await actor.send(f"/member alternate @{other.name} change:end")).error_code is ErrorCode.NOT_FOUND
 
 
-async def test_who_cannot_stand_in(world: World) -> None:
-    await with_eve(world)
-    await world.person("gus").says("/member join government role:observer")
-    before = await entries(world)
+async def test_invalid_alternate_requests_are_rejected(world: World) -> None:
+    await create_group_with_alternate(world)
+    await world.get_actor("gus").send("/member join government role:observer")
+    before = await list_audit_kinds(world)
     for name, line, code, expected in [
         ("ben", "/member alternate @ben", ErrorCode.MALFORMED, "That is you"),
         ("ben", "/member alternate @ana", ErrorCode.MALFORMED, "a vote of their own"),
@@ -67,182 +70,184 @@ async def test_who_cannot_stand_in(world: World) -> None:
         ("gus", "/member alternate @ben change:decline", ErrorCode.NOT_FOUND, "has not asked you"),
         ("zoe", "/member alternate @ben", ErrorCode.NOT_ALLOWED, "Only members can do this. "),
     ]:
-        rejected = await world.person(name).says(line)
-        assert rejected.why is code, line
+        rejected = await world.get_actor(name).send(line)
+        assert rejected.error_code is code, line
         assert expected in rejected.text
-        assert await entries(world) == before
+        assert await list_audit_kinds(world) == before
 
 
-async def test_one_person_stands_in_for_one(world: World) -> None:
-    ana, ben, _, eve = await with_eve(world, agreed=False)
-    await ana.says("/member alternate @eve")
-    await ben.says("/member alternate @eve")
-    assert (await eve.says("/member alternate @ana change:accept")).ok
-    rejected = await eve.says("/member alternate @ben change:accept")
-    assert rejected.why is ErrorCode.CONFLICT
+async def test_alternate_can_represent_only_one_member(world: World) -> None:
+    ana, ben, _, eve = await create_group_with_alternate(world, agreed=False)
+    await ana.send("/member alternate @eve")
+    await ben.send("/member alternate @eve")
+    assert (await eve.send("/member alternate @ana change:accept")).ok
+    rejected = await eve.send("/member alternate @ben change:accept")
+    assert rejected.error_code is ErrorCode.CONFLICT
     assert "nobody votes for two" in rejected.text
 
 
-async def test_who_has_a_vote_by_now_cannot_accept(world: World) -> None:
-    _, ben, _, eve = await with_eve(world, agreed=False)
-    await ben.says("/member alternate @eve")
-    await eve.says("/member join government role:member")
-    rejected = await eve.says("/member alternate @ben change:accept")
-    assert rejected.why is ErrorCode.CONFLICT
+async def test_alternate_who_has_become_a_voter_cannot_accept(world: World) -> None:
+    _, ben, _, eve = await create_group_with_alternate(world, agreed=False)
+    await ben.send("/member alternate @eve")
+    await eve.send("/member join government role:member")
+    rejected = await eve.send("/member alternate @ben change:accept")
+    assert rejected.error_code is ErrorCode.CONFLICT
     assert "Nobody votes twice" in rejected.text
 
 
-async def test_who_left_is_nobodys_alternate(world: World) -> None:
-    _, ben, _, eve = await with_eve(world)
-    await world.person("gus").says("/member join government role:observer")
-    await eve.says("/member leave")
-    assert "Substitute: none" in (await ben.says("/member show")).text
-    assert (await ben.says("/member alternate @gus")).ok
-    assert (await world.person("gus").says("/member alternate @ben change:accept")).ok
-    assert "Substitute: gus" in (await ben.says("/member show")).text
+async def test_leaving_the_group_ends_the_arrangement(world: World) -> None:
+    _, ben, _, eve = await create_group_with_alternate(world)
+    await world.get_actor("gus").send("/member join government role:observer")
+    await eve.send("/member leave")
+    assert "Substitute: none" in (await ben.send("/member show")).text
+    assert (await ben.send("/member alternate @gus")).ok
+    assert (await world.get_actor("gus").send("/member alternate @ben change:accept")).ok
+    assert "Substitute: gus" in (await ben.send("/member show")).text
 
 
 # Voting
 
 
-async def test_a_substitute_takes_the_place_of_who_steps_aside(world: World) -> None:
-    ana, ben, dan, eve = await with_eve(world)
-    await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
-    await ben.says("/poll vote P-1 no")
-    assert (await eve.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
-    assert (await ben.says(f"/poll recuse P-1 {SURE}")).ok
-    assert await facts(world, "poll.recused") == [
+async def test_alternate_votes_for_a_recused_member(world: World) -> None:
+    ana, ben, dan, eve = await create_group_with_alternate(world)
+    await ana.send('/poll open "Buy tea?" closes:"in 3 days"')
+    await ben.send("/poll vote P-1 no")
+    assert (await eve.send("/poll vote P-1 yes")).error_code is ErrorCode.NOT_ALLOWED
+    assert (await ben.send(f"/poll recuse P-1 {CONFIRMED}")).ok
+    assert await list_audit_facts(world, "poll.recused") == [
         {
             "participant": 2,
             "alternate": 4,
             "roll": {"stakeholder": GOVERNMENT, "seats": 2, "available": 2},
         }
     ]
-    await world.restarts()
-    assert "You vote for ben." in (await eve.whispers("/inbox")).text
-    assert (await eve.says("/poll vote P-1 yes")).ok
-    assert (await ben.says("/poll vote P-1 no")).why is ErrorCode.NOT_ALLOWED
+    await world.restart()
+    assert "You vote for ben." in (await eve.send_dm("/inbox")).text
+    assert (await eve.send("/poll vote P-1 yes")).ok
+    assert (await ben.send("/poll vote P-1 no")).error_code is ErrorCode.NOT_ALLOWED
     for actor in (ana, dan):
-        await actor.says("/poll vote P-1 yes")
-    assert "Yes: 3" in (await ana.says("/poll close P-1")).outcome()
+        await actor.send("/poll vote P-1 yes")
+    assert "Yes: 3" in (await ana.send("/poll close P-1")).get_poll_outcome()
 
 
-async def test_who_was_asked_after_the_opening_does_not_vote(world: World) -> None:
+async def test_alternate_appointed_after_opening_cannot_vote(world: World) -> None:
     """Otherwise a member could choose who casts the vote that they are giving up."""
-    ana, ben, _, eve = await with_eve(world, agreed=False)
-    await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
-    await world.passes(minutes=1)
-    await ben.says("/member alternate @eve")
-    await eve.says("/member alternate @ben change:accept")
-    await ben.says(f"/poll recuse P-1 {SURE}")
-    assert (await eve.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
+    ana, ben, _, eve = await create_group_with_alternate(world, agreed=False)
+    await ana.send('/poll open "Buy tea?" closes:"in 3 days"')
+    await world.advance(minutes=1)
+    await ben.send("/member alternate @eve")
+    await eve.send("/member alternate @ben change:accept")
+    await ben.send(f"/poll recuse P-1 {CONFIRMED}")
+    assert (await eve.send("/poll vote P-1 yes")).error_code is ErrorCode.NOT_ALLOWED
 
 
-async def away(actor: Actor) -> None:
-    assert (await actor.says("/member away since:2026-11-30 until:2026-12-31")).ok
+async def declare_absence(actor: Actor) -> None:
+    assert (await actor.send("/member away since:2026-11-30 until:2026-12-31")).ok
 
 
-async def test_a_substitute_votes_while_the_other_is_away(world: World) -> None:
-    ana, ben, dan, eve = await with_eve(world)
-    await away(ben)
-    opened = await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
+async def test_alternate_votes_for_an_absent_member(world: World) -> None:
+    ana, ben, dan, eve = await create_group_with_alternate(world)
+    await declare_absence(ben)
+    opened = await ana.send('/poll open "Buy tea?" closes:"in 3 days"')
     assert "3 people can vote" in opened.text
-    (opening,) = await facts(world, "poll.opened")
+    (opening,) = await list_audit_facts(world, "poll.opened")
     assert opening["substitutes"] == [{"participant": 4, "for": 2}]
     assert {"stakeholder": GOVERNMENT, "participants": [1, 4]} in opening["roll"]  # type: ignore[operator]
     for actor in (ana, dan, eve):
-        assert (await actor.says("/poll vote P-1 yes")).ok
+        assert (await actor.send("/poll vote P-1 yes")).ok
 
 
 @pytest.mark.parametrize("line", ["/member away since:2026-12-02 until:2026-12-02", "/member away tomorrow"])
-async def test_who_is_away_for_a_part_votes_alone(world: World, line: str) -> None:
-    ana, ben, _, eve = await with_eve(world)
-    assert (await ben.says(line)).ok
-    await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
-    assert (await eve.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
-    assert (await ben.says("/poll vote P-1 yes")).ok
+async def test_alternate_cannot_vote_if_the_absence_covers_only_part_of_the_poll(
+    world: World, line: str
+) -> None:
+    ana, ben, _, eve = await create_group_with_alternate(world)
+    assert (await ben.send(line)).ok
+    await ana.send('/poll open "Buy tea?" closes:"in 3 days"')
+    assert (await eve.send("/poll vote P-1 yes")).error_code is ErrorCode.NOT_ALLOWED
+    assert (await ben.send("/poll vote P-1 yes")).ok
 
 
-@played_once
-async def back_early(world: World, more: str = "") -> list[Actor]:
+@cached_setup
+async def open_poll_while_ben_is_away(world: World, arguments: str = "") -> list[Actor]:
     """Open P-1 while Ben is away, so that Eve votes for him."""
-    actors = await with_eve(world)
-    await away(actors[1])
-    assert (await actors[0].says(f'/poll open "Buy tea?" closes:"in 3 days" {more}')).ok
+    actors = await create_group_with_alternate(world)
+    await declare_absence(actors[1])
+    assert (await actors[0].send(f'/poll open "Buy tea?" closes:"in 3 days" {arguments}')).ok
     return actors
 
 
-async def test_who_is_back_early_votes_for_themselves(world: World) -> None:
-    _, ben, _, eve = await back_early(world)
-    assert "You vote for yourself again in 1 poll." in (await ben.says("/back")).text
-    assert "Buy tea?" in (await ben.says("/vote")).text
-    assert (await eve.says("/poll vote P-1 no")).why is ErrorCode.NOT_ALLOWED
-    assert "1 of 3 voted" in (await ben.says("/poll vote P-1 yes")).post()
-    assert await facts(world, "poll.returned") == [{"participant": 2, "alternate": 4}]
+async def test_member_who_returns_early_regains_their_vote(world: World) -> None:
+    _, ben, _, eve = await open_poll_while_ben_is_away(world)
+    assert "You vote for yourself again in 1 poll." in (await ben.send("/back")).text
+    assert "Buy tea?" in (await ben.send("/vote")).text
+    assert (await eve.send("/poll vote P-1 no")).error_code is ErrorCode.NOT_ALLOWED
+    assert "1 of 3 voted" in (await ben.send("/poll vote P-1 yes")).get_post()
+    assert await list_audit_facts(world, "poll.returned") == [{"participant": 2, "alternate": 4}]
 
 
-async def test_what_the_substitute_voted_counts_until_it_is_changed(world: World) -> None:
-    _, ben, _, eve = await back_early(world)
-    await eve.says("/poll vote P-1 no")
-    await ben.says("/back")
-    assert "eve entered your vote: no." in (await ben.says("/inbox")).text
-    assert "Changed: you now vote yes." in (await ben.says("/poll vote P-1 yes")).text
+async def test_alternates_ballot_counts_until_the_member_changes_it(world: World) -> None:
+    _, ben, _, eve = await open_poll_while_ben_is_away(world)
+    await eve.send("/poll vote P-1 no")
+    await ben.send("/back")
+    assert "eve entered your vote: no." in (await ben.send("/inbox")).text
+    assert "Changed: you now vote yes." in (await ben.send("/poll vote P-1 yes")).text
 
 
-async def test_what_the_substitute_voted_does_not_count_for_another_question(world: World) -> None:
-    ana, ben, dan, eve = await back_early(world)
-    assert (await eve.says("/poll vote P-1 yes")).ok
-    assert (await ana.says('/poll P-1 edit "Sell the tea?"')).ok
-    await ben.says("/back")
-    assert "1 of 3 voted" in (await dan.says("/poll vote P-1 no")).post()
-    assert "2 of 3 voted" in (await ana.says("/poll vote P-1 no")).post()
-    assert "Yes" not in (await world.passes(days=4)).outcome().replace("Yes: 0", "")
+async def test_alternates_ballot_is_void_after_the_question_is_edited(world: World) -> None:
+    ana, ben, dan, eve = await open_poll_while_ben_is_away(world)
+    assert (await eve.send("/poll vote P-1 yes")).ok
+    assert (await ana.send('/poll P-1 edit "Sell the tea?"')).ok
+    await ben.send("/back")
+    assert "1 of 3 voted" in (await dan.send("/poll vote P-1 no")).get_post()
+    assert "2 of 3 voted" in (await ana.send("/poll vote P-1 no")).get_post()
+    assert "Yes" not in (await world.advance(days=4)).get_poll_outcome().replace("Yes: 0", "")
 
 
-async def test_who_is_away_can_vote_all_the_same(world: World) -> None:
-    ana, ben, _, eve = await back_early(world, "method:consent")
-    await eve.says('/poll vote P-1 object "Too dear"')
-    assert "eve votes for you. You can still vote." in (await ben.says("/poll P-1")).text
-    assert "Your objection is withdrawn." in (await ben.says("/poll vote P-1 agree")).text
-    assert "Too dear" not in (await ana.says("/poll vote P-1 agree")).post()
+async def test_absent_member_can_replace_the_alternates_ballot_and_objection(world: World) -> None:
+    ana, ben, _, eve = await open_poll_while_ben_is_away(world, "method:consent")
+    await eve.send('/poll vote P-1 object "Too dear"')
+    assert "eve votes for you. You can still vote." in (await ben.send("/poll P-1")).text
+    assert "Your objection is withdrawn." in (await ben.send("/poll vote P-1 agree")).text
+    assert "Too dear" not in (await ana.send("/poll vote P-1 agree")).get_post()
 
 
-async def test_who_is_away_can_object_all_the_same(world: World) -> None:
-    _, ben, *_ = await back_early(world, "method:consent")
-    assert "ben objects. Not now" in (await ben.says('/object P-1 "Not now"')).post()
+async def test_absent_member_can_object(world: World) -> None:
+    _, ben, *_ = await open_poll_while_ben_is_away(world, "method:consent")
+    assert "ben objects. Not now" in (await ben.send('/object P-1 "Not now"')).get_post()
 
 
-async def test_who_repeats_the_objection_of_their_substitute_makes_it_their_own(world: World) -> None:
-    _, ben, _, eve = await back_early(world, "method:consent")
-    assert (await eve.says('/poll vote P-1 object "Too dear"')).ok
-    assert (await ben.says('/object P-1 "Too dear"')).text.startswith("Objection posted")
-    assert (await eve.says("/poll vote P-1 agree")).why is ErrorCode.NOT_ALLOWED
+async def test_member_can_take_over_the_alternates_objection(world: World) -> None:
+    _, ben, _, eve = await open_poll_while_ben_is_away(world, "method:consent")
+    assert (await eve.send('/poll vote P-1 object "Too dear"')).ok
+    assert (await ben.send('/object P-1 "Too dear"')).text.startswith("Objection posted")
+    assert (await eve.send("/poll vote P-1 agree")).error_code is ErrorCode.NOT_ALLOWED
 
 
-async def test_a_secret_vote_of_the_substitute_is_void(world: World) -> None:
-    _, ben, _, eve = await back_early(world, "secret:yes advisory:yes")
-    await eve.says("/poll vote P-1 no")
-    await ben.says("/back")
-    details = (await ben.says("/poll P-1")).text
+async def test_alternates_secret_ballot_is_void_when_the_member_returns(world: World) -> None:
+    _, ben, _, eve = await open_poll_while_ben_is_away(world, "secret:yes advisory:yes")
+    await eve.send("/poll vote P-1 no")
+    await ben.send("/back")
+    details = (await ben.send("/poll P-1")).text
     assert "You have not voted yet." in details
     assert "Votes so far: 0 of 3" in details
 
 
-async def test_more_time_brings_back_who_is_here_before_the_new_close(world: World) -> None:
-    ana, ben, *_ = await with_eve(world)
-    await ben.says("/member away since:2026-11-30 until:2026-12-04")
-    await ana.says('/poll open "Buy tea?" closes:"in 2 days"')
-    assert "Buy tea?" not in (await ben.says("/vote")).text
-    await ana.says('/poll extend P-1 "in 9 days" "the offer came late"')
-    assert "Buy tea?" in (await ben.says("/vote")).text
+async def test_extension_restores_the_vote_of_a_member_who_returns_in_time(world: World) -> None:
+    ana, ben, *_ = await create_group_with_alternate(world)
+    await ben.send("/member away since:2026-11-30 until:2026-12-04")
+    await ana.send('/poll open "Buy tea?" closes:"in 2 days"')
+    assert "Buy tea?" not in (await ben.send("/vote")).text
+    await ana.send('/poll extend P-1 "in 9 days" "the offer came late"')
+    assert "Buy tea?" in (await ben.send("/vote")).text
 
 
-async def test_a_substitute_votes_on_parts_until_the_member_does(world: World) -> None:
-    ana, ben, _, eve = await with_eve(world)
-    await ben.says("/away 3 weeks")
-    assert (await ana.says('/poll "Adopt?" "in 5 days" parts:"Names | Votes"')).ok
-    assert (await eve.says("/vote P-1 yes")).ok
-    assert (await ben.says("/vote P-1.1 no")).ok
-    assert not (await eve.says("/vote P-1.2 no")).ok
-    await world.passes(days=6)
-    assert "Yes: 0. No: 1." in (await ana.says("/poll P-1.1")).text
+async def test_alternate_votes_on_a_multipart_poll_until_the_member_does(world: World) -> None:
+    ana, ben, _, eve = await create_group_with_alternate(world)
+    await ben.send("/away 3 weeks")
+    assert (await ana.send('/poll "Adopt?" "in 5 days" parts:"Names | Votes"')).ok
+    assert (await eve.send("/vote P-1 yes")).ok
+    assert (await ben.send("/vote P-1.1 no")).ok
+    assert not (await eve.send("/vote P-1.2 no")).ok
+    await world.advance(days=6)
+    assert "Yes: 0. No: 1." in (await ana.send("/poll P-1.1")).text

@@ -6,11 +6,11 @@ from collections import Counter
 from datetime import UTC, datetime
 
 from bot.models.members import Role
-from bot.parse.member_lists import PastedList
-from tests.support.database_dump import dump, holding
+from bot.parse.member_lists import PastedMemberList
+from tests.support.database_dump import dump_cells, list_columns_containing
 from tests.support.harness import World
 from tests.support.sample_member_lists import OPENSLIDES
-from tests.support.scenarios.new_groups import seats_of, tea
+from tests.support.scenarios.new_groups import create_empty_group, read_memberships
 
 MAG = {
     "government": (25, 16),
@@ -21,75 +21,80 @@ MAG = {
 """The IGF's advisory group in 2012: each stakeholder group's seats, and how many of them turn over."""
 
 
-def listed(year: str, first: dict[str, int]) -> str:
+def make_member_list(year: str, first_numbers: dict[str, int]) -> str:
     people = (
         (name, number)
         for name, (seat_count, _) in MAG.items()
-        for number in range(first[name], first[name] + seat_count)
+        for number in range(first_numbers[name], first_numbers[name] + seat_count)
     )
     return "\n".join(f"{name.split()[0]}{number}, {name}, member, , , {year}" for name, number in people)
 
 
-async def test_the_advisory_group_changes_34_of_55(world: World) -> None:
-    ana = await tea(world)
-    await ana.says("/member role @ana coordinator vote:no")
+async def test_advisory_group_replaces_34_of_55_members(world: World) -> None:
+    ana = await create_empty_group(world)
+    await ana.send("/member role @ana coordinator vote:no")
     seat_limits = ", ".join(f"{name} {seat_count}" for name, (seat_count, _) in MAG.items())
-    assert (await ana.says(f'/group set places:"{seat_limits}"')).ok
+    assert (await ana.send(f'/group set places:"{seat_limits}"')).ok
     assert (
-        "Save this list?" in (await ana.says(f"/member import {listed('2026', dict.fromkeys(MAG, 0))}")).text
+        "Save this list?"
+        in (await ana.send(f"/member import {make_member_list('2026', dict.fromkeys(MAG, 0))}")).text
     )
-    assert len(await seats_of(world)) == 1, "it is checked before anything changes"
-    assert (await ana.presses("Save")).ok
+    assert len(await read_memberships(world)) == 1, "it is checked before anything changes"
+    assert (await ana.click("Save")).ok
     assert (
         "There are 25 places for government, not 26."
-        in (await world.person("zoe").says("/join government")).text
+        in (await world.get_actor("zoe").send("/join government")).text
     )
 
-    response = await world.passes_until(datetime(2027, 1, 2, 12, tzinfo=UTC))
+    response = await world.advance_to(datetime(2027, 1, 2, 12, tzinfo=UTC))
     assert "55 terms ended Thu 31 Dec 2026." in "".join(response.posts)
-    assert Counter(membership.role for membership in (await seats_of(world)).values())[Role.MEMBER] == 55, (
-        "nobody falls out"
-    )
+    assert (
+        Counter(membership.role for membership in (await read_memberships(world)).values())[Role.MEMBER] == 55
+    ), "nobody falls out"
 
-    await ana.says(f"/member import {listed('2027', {name: new for name, (_, new) in MAG.items()})}")
-    assert "34 terms ended" in (await ana.presses("Save")).text
-    assert (await ana.presses("Let them go")).ok
+    await ana.send(
+        f"/member import {make_member_list('2027', {name: new for name, (_, new) in MAG.items()})}"
+    )
+    assert "34 terms ended" in (await ana.click("Save")).text
+    assert (await ana.click("Let them go")).ok
     members = [
-        membership for membership in (await seats_of(world)).values() if membership.role is Role.MEMBER
+        membership
+        for membership in (await read_memberships(world)).values()
+        if membership.role is Role.MEMBER
     ]
     assert Counter(membership.stakeholder.lower() for membership in members) == {
         name: seat_count for name, (seat_count, _) in MAG.items()
     }
-    assert Counter(membership.terms for membership in members) == {1: 34, 2: 21}
+    assert Counter(membership.term_count for membership in members) == {1: 34, 2: 21}
 
 
-async def test_a_third_term_is_shown_and_a_corrected_date_is_none(world: World) -> None:
-    ana = await tea(world)
+async def test_third_term_is_flagged_and_a_date_correction_is_not_a_new_term(world: World) -> None:
+    ana = await create_empty_group(world)
     for until in ("2028-12-02", "2026-12-02", "2027-03-10"):
-        assert (await ana.says(f"/member add @ben government until:{until}")).ok
-    await world.passes(days=10)
+        assert (await ana.send(f"/member add @ben government until:{until}")).ok
+    await world.advance(days=10)
     for until in ("2028-03-10", "2028-03-31"):
-        assert (await ana.says(f"/member role @ben member until:{until}")).ok
-    assert "Fri 31 Mar 2028.\nben: third term." in (await ana.says("/member show @ben")).text
-    form = await ana.opens("/member role @ben")
-    assert (await ana.fills(form, role="member", until="")).ok
-    assert (await seats_of(world))["ben"].term_until is None
+        assert (await ana.send(f"/member role @ben member until:{until}")).ok
+    assert "Fri 31 Mar 2028.\nben: third term." in (await ana.send("/member show @ben")).text
+    form = await ana.open_form("/member role @ben")
+    assert (await ana.submit_form(form, role="member", until="")).ok
+    assert (await read_memberships(world))["ben"].term_ends_at is None
 
 
-async def test_places_are_numbers_or_shares(world: World) -> None:
-    ana, zoe, yan = await tea(world), *world.people("zoe", "yan")
-    assert not (await ana.says('/group set places:"pirates 2"')).ok
-    await ana.says('/group set places:"government 40%, civil society 2"')
-    await ana.says("/member import @a, government | @b, civil society | @c, private sector")
-    assert "One place is free: civil society." in (await zoe.says("/join")).text
-    assert (await zoe.says("/join government")).ok, "2 of 5"
-    assert not (await yan.says("/join government")).ok
-    assert (await yan.presses("Join as observer")).ok
+async def test_seat_limits_can_be_numbers_or_percentages(world: World) -> None:
+    ana, zoe, yan = await create_empty_group(world), *world.get_actors("zoe", "yan")
+    assert not (await ana.send('/group set places:"pirates 2"')).ok
+    await ana.send('/group set places:"government 40%, civil society 2"')
+    await ana.send("/member import @a, government | @b, civil society | @c, private sector")
+    assert "One place is free: civil society." in (await zoe.send("/join")).text
+    assert (await zoe.send("/join government")).ok, "2 of 5"
+    assert not (await yan.send("/join government")).ok
+    assert (await yan.click("Join as observer")).ok
     for line in ("/member role @yan member", "/member add @d government", "/member import @d, government"):
-        assert "There are 2 places for government, not 3." in (await ana.says(line)).text
-    assert not (await yan.says("/join role:member")).ok
-    await ana.says("/group set places:none")
-    assert (await yan.says("/join role:member")).ok
+        assert "There are 2 places for government, not 3." in (await ana.send(line)).text
+    assert not (await yan.send("/join role:member")).ok
+    await ana.send("/group set places:none")
+    assert (await yan.send("/join role:member")).ok
 
 
 # The columns are those of Loomio's `group_exporter.rb`, and of `participantColumns` in the client of OpenSlides.
@@ -112,36 +117,37 @@ Id,Topic,Author,Author name,Title,Description,Created at
 """
 
 
-def read(pasted: str, most: int) -> list[tuple[str, ...]]:
-    member_list = PastedList(pasted)
+def parse_member_list(pasted: str, limit: int) -> list[tuple[str, ...]]:
+    member_list = PastedMemberList(pasted)
     people = (
-        member_list.people(line, lambda name: name == "Government") for _, line in member_list.lines[:most]
+        member_list.parse_line(line, lambda name: name == "Government")
+        for _, line in member_list.lines[:limit]
     )
     return [
-        (person.who, person.address, person.role, person.affiliation, person.stakeholder)
+        (person.name, person.email, person.role, person.affiliation, person.stakeholder)
         for (person,) in people
     ]
 
 
-def test_lists_of_loomio_and_openslides_are_pasted_as_they_are() -> None:
-    assert read(LOOMIO, 9) == [
+def test_loomio_and_openslides_exports_are_parsed() -> None:
+    assert parse_member_list(LOOMIO, 9) == [
         ("Kaja Petersen", "kaja@pano.example", "coordinator", "", ""),
         ("Hla, Jr.", "hla@gov.example", "member", "", ""),
     ]
-    redacted = PastedList(OPENSLIDES).without_passwords()
+    redacted = PastedMemberList(OPENSLIDES).without_passwords()
     assert "s3cret" not in redacted
     for pasted in (OPENSLIDES, redacted):
-        assert read(pasted, 3) == [
+        assert parse_member_list(pasted, 3) == [
             ("Kaja Petersen", "kaja@pano.example", "coordinator", "Pano", ""),
             ("Hla", "hla@gov.example", "member", "Ministry", "Government"),
             ("kofi", "kofi@gov.example", "observer", "", ""),
         ]
 
 
-async def test_no_password_is_stored_however_the_list_comes(world: World) -> None:
-    ana = await tea(world)
+async def test_imported_passwords_are_never_stored(world: World) -> None:
+    ana = await create_empty_group(world)
     for pasted in (OPENSLIDES, OPENSLIDES.replace('"', ""), f"Our list:\n{OPENSLIDES}"):
-        await ana.says(f"/member import {pasted}")
-        await ana.fills(await ana.opens("/member import"), list=pasted)
-        await ana.fills(await ana.opens("/group create", "#side"), "#side", name="", people=pasted)
-        assert not holding(await world.reads(dump), "s3cret")
+        await ana.send(f"/member import {pasted}")
+        await ana.submit_form(await ana.open_form("/member import"), list=pasted)
+        await ana.submit_form(await ana.open_form("/group create", "#side"), "#side", name="", people=pasted)
+        assert not list_columns_containing(await world.read_db(dump_cells), "s3cret")

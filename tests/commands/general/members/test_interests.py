@@ -13,17 +13,17 @@ from storage import audit
 from storage.members import interests
 from storage.polls import polls
 from storage.session import UnitOfWork
-from tests.support.harness import Actor, World, text_of
-from tests.support.scenarios.poll_group import entries, facts, four
-from tests.support.snapshot import played_once
+from tests.support.harness import Actor, World, format_response
+from tests.support.scenarios.poll_group import create_group_of_four, list_audit_facts, list_audit_kinds
+from tests.support.snapshot import cached_setup
 
 REGISTRY = Registry(FEATURES)
 
 
-@played_once
-async def a_poll(world: World, more: str = "") -> list[Actor]:
-    actors = await four(world)
-    response = await actors[0].says(f'/poll open "Buy tea from Leaf?" closes:"in 3 days" {more}')
+@cached_setup
+async def open_tea_poll(world: World, arguments: str = "") -> list[Actor]:
+    actors = await create_group_of_four(world)
+    response = await actors[0].send(f'/poll open "Buy tea from Leaf?" closes:"in 3 days" {arguments}')
     assert response.ok, response.text
     return actors
 
@@ -31,28 +31,30 @@ async def a_poll(world: World, more: str = "") -> list[Actor]:
 # Declaring
 
 
-async def test_an_interest_stands_on_the_member(world: World) -> None:
-    _, ben, cleo, _ = await four(world)
-    assert "Saved: “I advise Leaf Ltd.”" in (await ben.says('/member declare "I advise Leaf Ltd."')).text
-    assert "I advise Leaf Ltd." in (await cleo.says("/member show @ben")).text
-    assert (await ben.says('/member declare "I advise Leaf Ltd."')).why is ErrorCode.CONFLICT, "said already"
-    await ben.says('/member declare "I advise nobody."')
-    shown = (await cleo.says("/member show @ben")).text
+async def test_latest_statement_is_shown_to_members_but_not_observers(world: World) -> None:
+    _, ben, cleo, _ = await create_group_of_four(world)
+    assert "Saved: “I advise Leaf Ltd.”" in (await ben.send('/member declare "I advise Leaf Ltd."')).text
+    assert "I advise Leaf Ltd." in (await cleo.send("/member show @ben")).text
+    assert (await ben.send('/member declare "I advise Leaf Ltd."')).error_code is ErrorCode.CONFLICT, (
+        "said already"
+    )
+    await ben.send('/member declare "I advise nobody."')
+    shown = (await cleo.send("/member show @ben")).text
     assert "I advise nobody." in shown
     assert "Leaf" not in shown
-    (eve,) = world.people("eve")
-    await eve.says("/member join government role:observer")
-    assert "nobody" not in (await eve.says("/member show @ben")).text, "observers do not read it"
+    (eve,) = world.get_actors("eve")
+    await eve.send("/member join government role:observer")
+    assert "nobody" not in (await eve.send("/member show @ben")).text, "observers do not read it"
 
 
-async def test_the_text_can_be_erased_and_the_record_holds(world: World) -> None:
-    _, ben, _cleo, _ = await four(world)
-    await ben.says('/member declare "I advise Leaf Ltd."')
+async def test_statement_text_is_kept_out_of_the_audit_entry(world: World) -> None:
+    _, ben, _cleo, _ = await create_group_of_four(world)
+    await ben.send('/member declare "I advise Leaf Ltd."')
 
     def query(tx: UnitOfWork) -> str:
-        return "".join(entry.body for entry in audit.entries(tx, 1) if entry.kind == "member.declared")
+        return "".join(entry.body for entry in audit.iter_entries(tx, 1) if entry.kind == "member.declared")
 
-    assert "Leaf" not in await world.reads(query)
+    assert "Leaf" not in await world.read_db(query)
 
 
 @pytest.mark.parametrize(
@@ -64,117 +66,117 @@ async def test_the_text_can_be_erased_and_the_record_holds(world: World) -> None
         ('/member declare "P-1"', ErrorCode.MALFORMED),
     ],
 )
-async def test_what_cannot_be_declared(world: World, line: str, code: ErrorCode) -> None:
-    _, ben, _, _ = await a_poll(world)
-    assert (await ben.says(line)).why is code
-    assert "member.declared" not in await entries(world)
+async def test_invalid_statement_is_rejected(world: World, line: str, code: ErrorCode) -> None:
+    _, ben, _, _ = await open_tea_poll(world)
+    assert (await ben.send(line)).error_code is code
+    assert "member.declared" not in await list_audit_kinds(world)
 
 
-async def test_the_poll_may_be_named_at_the_end(world: World) -> None:
+async def test_trailing_poll_id_attaches_the_statement_to_that_poll(world: World) -> None:
     """Otherwise an interest in one poll would silently become a general statement."""
-    _, ben, _, _ = await a_poll(world)
-    form = await ben.opens('/member declare "I advise Leaf Ltd. P-1"')
-    assert "Members can read it in P-1." in (await ben.fills(form, **{"+recuse": ""})).text
-    assert (await ben.says("/vote P-1 yes")).ok, "without the tick the vote stays"
+    _, ben, _, _ = await open_tea_poll(world)
+    form = await ben.open_form('/member declare "I advise Leaf Ltd. P-1"')
+    assert "Members can read it in P-1." in (await ben.submit_form(form, **{"+recuse": ""})).text
+    assert (await ben.send("/vote P-1 yes")).ok, "without the tick the vote stays"
 
 
-async def test_one_window_declares_an_interest_and_gives_up_the_vote(world: World) -> None:
-    _, ben, cleo, dan = await a_poll(world)
-    declaring = await ben.opens('/member declare "I sell tea." poll:P-1')
-    recusing = await cleo.opens('/poll recuse P-1 "I sell coffee."')
+async def test_one_form_declares_an_interest_and_recuses(world: World) -> None:
+    _, ben, cleo, dan = await open_tea_poll(world)
+    declaring = await ben.open_form('/member declare "I sell tea." poll:P-1')
+    recusing = await cleo.open_form('/poll recuse P-1 "I sell coffee."')
     assert (declaring.path, declaring.title) == (recusing.path, recusing.title)
     assert [field.value for field in declaring.fields if field.name != "poll"] == ["I sell tea.", ""]
     assert [field.value for field in recusing.fields if field.name != "poll"] == ["I sell coffee.", "recuse"]
-    assert "I do not vote on this" in text_of(recusing)
-    assert "You gave up your vote" in (await cleo.fills(recusing, **{"+recuse": "recuse"})).text
-    assert not (await cleo.says("/vote P-1 yes")).ok
-    assert "1 person gave up their vote. 1 person declared an interest." in (await dan.says("/poll P-1")).text
-    assert "I sell coffee." in (await dan.says("/poll P-1 part:voters")).text
-    assert [field.name for field in (await dan.opens("/member declare")).fields] == ["text"], (
+    assert "I do not vote on this" in format_response(recusing)
+    assert "You gave up your vote" in (await cleo.submit_form(recusing, **{"+recuse": "recuse"})).text
+    assert not (await cleo.send("/vote P-1 yes")).ok
+    assert "1 person gave up their vote. 1 person declared an interest." in (await dan.send("/poll P-1")).text
+    assert "I sell coffee." in (await dan.send("/poll P-1 part:voters")).text
+    assert [field.name for field in (await dan.open_form("/member declare")).fields] == ["text"], (
         "no poll, no vote"
     )
 
 
 # Scoring
 
-GRADE = '/poll "Grade the workshops" parts:"Cables | Radio" method:score'
+OPEN_SCORED_POLL = '/poll "Grade the workshops" parts:"Cables | Radio" method:score'
 
 
-async def test_who_declares_an_interest_in_a_proposal_does_not_grade_it(world: World) -> None:
-    ana, ben, cleo, _ = await four(world)
-    await ana.says(GRADE)
-    await ben.says("/vote P-1 1=3, 2=5")
-    await cleo.says("/vote P-1 1=2, 2=1")
-    form = await ben.opens('/member declare "I proposed it." poll:P-1.2')
-    assert "you do not grade it" in (await ben.fills(form, **{"+recuse": ""})).text
-    assert (await ben.says('/member declare "I proposed it." poll:P-1.2 recuse:yes')).ok
-    assert "You have no vote on part 2." in (await ben.says("/vote P-1 2=5")).text
-    assert not (await ben.says("/vote P-1.2 5")).ok
-    await world.passes(days=7)
-    assert "1 Cables: Average 2.5\n2 Radio: Average 1.0" in (await ana.says("/poll P-1")).text
+async def test_member_cannot_score_an_item_in_which_they_have_an_interest(world: World) -> None:
+    ana, ben, cleo, _ = await create_group_of_four(world)
+    await ana.send(OPEN_SCORED_POLL)
+    await ben.send("/vote P-1 1=3, 2=5")
+    await cleo.send("/vote P-1 1=2, 2=1")
+    form = await ben.open_form('/member declare "I proposed it." poll:P-1.2')
+    assert "you do not grade it" in (await ben.submit_form(form, **{"+recuse": ""})).text
+    assert (await ben.send('/member declare "I proposed it." poll:P-1.2 recuse:yes')).ok
+    assert "You have no vote on part 2." in (await ben.send("/vote P-1 2=5")).text
+    assert not (await ben.send("/vote P-1.2 5")).ok
+    await world.advance(days=7)
+    assert "1 Cables: Average 2.5\n2 Radio: Average 1.0" in (await ana.send("/poll P-1")).text
 
 
-async def test_an_empty_window_gives_no_points(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says(GRADE)
-    form = await ben.opens("/vote P-1")
-    assert not (await ben.fills(form, **{field.name: "" for field in form.fields})).ok
-    assert "ballot.cast" not in await entries(world)
+async def test_empty_score_form_casts_no_ballot(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await ana.send(OPEN_SCORED_POLL)
+    form = await ben.open_form("/vote P-1")
+    assert not (await ben.submit_form(form, **{field.name: "" for field in form.fields})).ok
+    assert "ballot.cast" not in await list_audit_kinds(world)
 
 
-async def test_an_interest_that_was_declared_before_grading_opens_holds(world: World) -> None:
-    ana, ben, cleo, _ = await four(world)
-    await ana.says(f'{GRADE} opens:"in 1 day"')
-    assert (await ben.says('/member declare "I proposed it." poll:P-1.2')).ok
-    assert (await cleo.says('/member declare "I proposed both." poll:P-1')).ok
-    await world.passes(days=1)
+async def test_interest_declared_before_opening_prevents_scoring(world: World) -> None:
+    ana, ben, cleo, _ = await create_group_of_four(world)
+    await ana.send(f'{OPEN_SCORED_POLL} opens:"in 1 day"')
+    assert (await ben.send('/member declare "I proposed it." poll:P-1.2')).ok
+    assert (await cleo.send('/member declare "I proposed both." poll:P-1')).ok
+    await world.advance(days=1)
     for actor, line in ((ben, "/vote P-1.2 5"), (cleo, "/vote P-1 5"), (cleo, "/vote P-1.1 5")):
-        assert "you do not grade it" in (await actor.says(line)).text
-    assert (await ben.says("/vote P-1 5")).ok
-    await world.passes(days=8)
-    assert "2 Radio: No result" in (await ana.says("/poll P-1")).text
+        assert "you do not grade it" in (await actor.send(line)).text
+    assert (await ben.send("/vote P-1 5")).ok
+    await world.advance(days=8)
+    assert "2 Radio: No result" in (await ana.send("/poll P-1")).text
 
 
 # Neutrality
 
 
-async def test_a_facilitator_with_an_interest_is_asked_to_hand_over(world: World) -> None:
-    ana, _, _, dan = await a_poll(world)
-    await ana.says("/member role @ben facilitator")
-    declared = await ana.says('/member declare "I advise Leaf" poll:P-1 recuse:no')
+async def test_facilitator_with_an_interest_is_asked_to_reassign_the_poll(world: World) -> None:
+    ana, _, _, dan = await open_tea_poll(world)
+    await ana.send("/member role @ben facilitator")
+    declared = await ana.send('/member declare "I advise Leaf" poll:P-1 recuse:no')
     assert "Somebody else has to decide about P-1." in declared.text
-    assert "You declared an interest in P-1. Hand it over" in (await ana.whispers("/me")).text
-    await world.restarts()
-    prompt = await ana.presses("Hand over")
+    assert "You declared an interest in P-1. Hand it over" in (await ana.send_dm("/me")).text
+    await world.restart()
+    prompt = await ana.click("Hand over")
     assert "who" in prompt.text
-    reassigned = await ana.says("/poll handover P-1 @ben")
+    reassigned = await ana.send("/poll handover P-1 @ben")
     assert reassigned.ok
     assert reassigned.text.startswith("Handed over to ben:")
-    assert "You look after this now:" in (await world.person("ben").says("/me")).text
-    assert "Hand it over" not in (await ana.whispers("/me")).text
-    assert await facts(world, "poll.handed") == [{"to": 2}]
-    assert (await ana.says("/poll handover P-1 @ben")).why is ErrorCode.CONFLICT
-    assert "ana handed it over to ben." in (await dan.says("/poll show P-1")).text
+    assert "You look after this now:" in (await world.get_actor("ben").send("/me")).text
+    assert "Hand it over" not in (await ana.send_dm("/me")).text
+    assert await list_audit_facts(world, "poll.handed") == [{"to": 2}]
+    assert (await ana.send("/poll handover P-1 @ben")).error_code is ErrorCode.CONFLICT
+    assert "ana handed it over to ben." in (await dan.send("/poll show P-1")).text
 
 
-async def test_a_member_who_opened_it_is_asked_too(world: World) -> None:
+async def test_former_facilitator_with_an_interest_is_asked_to_reassign_their_poll(world: World) -> None:
     """The proposer remains responsible for a poll after losing the facilitator role."""
-    ana, ben, _, _ = await four(world)
-    await ana.says("/member role @ben facilitator")
-    await ben.says('/poll open "Buy tea?" closes:"in 3 days"')
-    await ana.says("/member role @ben member")
-    declared = await ben.says('/member declare "I sell tea" poll:P-1 recuse:no')
+    ana, ben, _, _ = await create_group_of_four(world)
+    await ana.send("/member role @ben facilitator")
+    await ben.send('/poll open "Buy tea?" closes:"in 3 days"')
+    await ana.send("/member role @ben member")
+    declared = await ben.send('/member declare "I sell tea" poll:P-1 recuse:no')
     assert "Somebody else has to decide" in declared.text
-    assert (await ben.says("/poll handover P-1 @ana")).ok
+    assert (await ben.send("/poll handover P-1 @ana")).ok
 
 
-async def test_who_cannot_hand_over_to_whom(world: World) -> None:
-    ana, _, cleo, _ = await a_poll(world)
-    await ana.says("/member role @cleo facilitator")
-    await ana.says("/member role @dan facilitator")
-    await cleo.says('/member declare "I sell tea" poll:P-1 recuse:no')
-    await ana.says('/poll open "Never?"')
-    await ana.says('/poll withdraw P-2 "asked too early"')
+async def test_invalid_reassignments_are_rejected(world: World) -> None:
+    ana, _, cleo, _ = await open_tea_poll(world)
+    await ana.send("/member role @cleo facilitator")
+    await ana.send("/member role @dan facilitator")
+    await cleo.send('/member declare "I sell tea" poll:P-1 recuse:no')
+    await ana.send('/poll open "Never?"')
+    await ana.send('/poll withdraw P-2 "asked too early"')
     for name, line, code, expected in [
         ("ben", "/poll handover P-1 @ana", ErrorCode.NOT_ALLOWED, "Only ana or a facilitator"),
         ("ana", "/poll handover P-1 @ana", ErrorCode.MALFORMED, "That is you"),
@@ -183,35 +185,35 @@ async def test_who_cannot_hand_over_to_whom(world: World) -> None:
         ("ana", "/poll handover P-1 @cleo", ErrorCode.MALFORMED, "cleo is not neutral"),
         ("ana", "/poll handover P-2 @dan", ErrorCode.CONFLICT, "cancelled"),
     ]:
-        rejected = await world.person(name).says(line)
-        assert rejected.why is code, line
+        rejected = await world.get_actor(name).send(line)
+        assert rejected.error_code is code, line
         assert expected in rejected.text
-        assert await facts(world, "poll.handed") == []
+        assert await list_audit_facts(world, "poll.handed") == []
 
 
-async def test_who_has_an_interest_does_not_rule_on_objections(world: World) -> None:
-    ana, ben, cleo, dan = await a_poll(world, "method:consent")
-    await ana.says("/member role @ben facilitator")
-    await ana.says("/member role @dan facilitator")
-    await cleo.says('/objection raise P-1 "Too dear"')
-    await ben.says('/member declare "I sell tea" poll:P-1 recuse:no')
-    rejected = await ben.says('/objection rule O-1 "It is cheap"')
-    assert rejected.why is ErrorCode.NOT_ALLOWED
+async def test_facilitator_with_an_interest_cannot_overrule_objections(world: World) -> None:
+    ana, ben, cleo, dan = await open_tea_poll(world, "method:consent")
+    await ana.send("/member role @ben facilitator")
+    await ana.send("/member role @dan facilitator")
+    await cleo.send('/objection raise P-1 "Too dear"')
+    await ben.send('/member declare "I sell tea" poll:P-1 recuse:no')
+    rejected = await ben.send('/objection rule O-1 "It is cheap"')
+    assert rejected.error_code is ErrorCode.NOT_ALLOWED
     assert "You declared an interest" in rejected.text
-    assert (await ben.says('/objection answer O-1 "It is cheap"')).why is not ErrorCode.NOT_ALLOWED
-    assert (await dan.says('/objection rule O-1 "It is cheap"')).ok
+    assert (await ben.send('/objection answer O-1 "It is cheap"')).error_code is not ErrorCode.NOT_ALLOWED
+    assert (await dan.send('/objection rule O-1 "It is cheap"')).ok
 
 
-async def test_whoever_judges_can_ask_who_may_not(world: World) -> None:
-    _, ben, cleo, _ = await a_poll(world)
-    await ben.says('/member declare "I sell tea" poll:P-1 recuse:no')
-    await cleo.says('/member declare "I sell coffee"')
+async def test_proposer_and_member_with_an_interest_are_not_neutral(world: World) -> None:
+    _, ben, cleo, _ = await open_tea_poll(world)
+    await ben.send('/member declare "I sell tea" poll:P-1 recuse:no')
+    await cleo.send('/member declare "I sell coffee"')
 
     def query(tx: UnitOfWork) -> list[str]:
         poll = polls.find_by_number(tx, 1, 1, None)
         assert poll is not None
-        assert interests.declared(tx, poll.id) == [2]
-        reasons = [determination.why_not_neutral(tx, poll, number) for number in (1, 2, 3)]
+        assert interests.list_conflicted_participants(tx, poll.id) == [2]
+        reasons = [determination.find_neutrality_conflict(tx, poll, number) for number in (1, 2, 3)]
         return [reason.source if isinstance(reason, Text) else "" for reason in reasons]
 
-    assert await world.reads(query) == ["You asked the question.", "You declared an interest.", ""]
+    assert await world.read_db(query) == ["You asked the question.", "You declared an interest.", ""]

@@ -10,41 +10,43 @@ import pytest
 
 from bot.models.interactions import Form
 from bot.models.members import Role
-from tests.support.harness import Actor, Heard, World
-from tests.support.scenarios.new_groups import seats_of
+from tests.support.harness import Actor, InteractionResult, World
+from tests.support.scenarios.new_groups import read_memberships
 from tests.support.scenarios.offices import (
-    accept,
-    cast,
-    established,
-    finish,
+    advance_past_poll,
+    cast_ballots,
+    create_group_with_elected,
+    create_steering_group,
     list_holders,
     list_positions,
     open_nominations,
-    read,
-    refuse,
-    with_elected,
+    read_reply,
+    send_ok,
+    send_rejected,
 )
 
 ROOT = Path(__file__).parents[4]
 
 
 async def test_mandates_change_only_by_vote(world: World) -> None:
-    ana, ben, chi, dan, eve, fay, gus = await with_elected(world, "coordinator")
-    error_text = await refuse(gus, '/member role @gus coordinator until:"31 december 2035"')
+    ana, ben, chi, dan, eve, fay, gus = await create_group_with_elected(world, "coordinator")
+    error_text = await send_rejected(gus, '/member role @gus coordinator until:"31 december 2035"')
     assert error_text.startswith("You were elected until Sun 31 Dec 2028. Only a vote can change that.")
-    await accept(eve, "/member replace @ana by:@fay")
-    assert "Ask members" in await refuse(ana, "/member role @dan coordinator")
-    await refuse(ana, '/member remove @eve "Troublemaker"')
-    await cast("P-4", "yes", ben, chi, dan, eve, fay, gus)
-    posts = (await finish(world)).posts
+    await send_ok(eve, "/member replace @ana by:@fay")
+    assert "Ask members" in await send_rejected(ana, "/member role @dan coordinator")
+    await send_rejected(ana, '/member remove @eve "Troublemaker"')
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve, fay, gus)
+    posts = (await advance_past_poll(world)).posts
     assert "By the vote in P-4, ana is now member.\nBy the vote in P-4, fay is now coordinator." in posts
-    assert "only a vote can make them coordinator" in await refuse(gus, "/member role @ana coordinator")
+    assert "only a vote can make them coordinator" in await send_rejected(
+        gus, "/member role @ana coordinator"
+    )
     assert await list_holders(world) == {"fay", "gus"}
 
 
 @pytest.mark.parametrize("role", ["coordinator", "facilitator", "member"])
-async def test_no_command_changes_an_elected_person(world: World, role: str) -> None:
-    ana, *_ = await with_elected(world, role)
+async def test_no_command_changes_an_elected_members_office(world: World, role: str) -> None:
+    ana, *_ = await create_group_with_elected(world, role)
     before = await list_positions(world)
     for line in (
         "/member role @gus observer",
@@ -56,43 +58,45 @@ async def test_no_command_changes_an_elected_person(world: World, role: str) -> 
         '/member remove @gus @ben "Coup" sure:yes',
         "/member link who:@gus",
     ):
-        error_text = await refuse(ana, line)
+        error_text = await send_rejected(ana, line)
         assert "Ask members" in error_text or "link" in line, line
-    await ana.says('/member import "@gus, , member, , , 2035" send:yes skip:yes')
-    await ana.says("/election release")
+    await ana.send('/member import "@gus, , member, , , 2035" send:yes skip:yes')
+    await ana.send("/election release")
     assert await list_positions(world) == before
 
 
-async def test_a_mandate_ends_with_its_term_except_for_a_coordinator(world: World) -> None:
-    ana, ben, chi, *_ = people = await established(world)
+async def test_mandate_ends_with_its_term_except_for_a_coordinator(world: World) -> None:
+    ana, ben, chi, *_ = people = await create_steering_group(world)
     for role, candidate, number in (("facilitator", ben, 2), ("coordinator", chi, 4)):
-        await accept(ana, f'/election open "Who?" {role} until:2027-01-10 closes:"in 1 hour"')
-        await accept(candidate, f'/election stand P-{number} "Me."')
-        await world.passes(hours=1)
-        await cast(f"P-{number + 1}", "yes", *people)
-        await world.passes(hours=1)
-    await world.passes(days=21)
-    await refuse(ana, "/member role @chi coordinator until:2035-12-31")
-    assert (await accept(ana, "/election release")).post() == "The term of ben has ended. New role: member."
+        await send_ok(ana, f'/election open "Who?" {role} until:2027-01-10 closes:"in 1 hour"')
+        await send_ok(candidate, f'/election stand P-{number} "Me."')
+        await world.advance(hours=1)
+        await cast_ballots(f"P-{number + 1}", "yes", *people)
+        await world.advance(hours=1)
+    await world.advance(days=21)
+    await send_rejected(ana, "/member role @chi coordinator until:2035-12-31")
+    assert (
+        await send_ok(ana, "/election release")
+    ).get_post() == "The term of ben has ended. New role: member."
     assert await list_holders(world) == {"ana", "chi"}
 
 
-async def test_nobody_extends_their_own_term(world: World) -> None:
-    ana, ben, *_ = await established(world)
-    await accept(ana, "/member role @ben coordinator until:2027-12-31")
+async def test_nobody_can_extend_their_own_term(world: World) -> None:
+    ana, ben, *_ = await create_steering_group(world)
+    await send_ok(ana, "/member role @ben coordinator until:2027-12-31")
     for line in ("/member role @ben coordinator until:2035-12-31", "/member add @ben until:2035-12-31"):
-        assert "Nobody can extend their own term." in await refuse(ben, line)
-    assert "own term" in await refuse(ben, '/member import "@ben, , , , , 2035"')
-    await ben.says("/member show")
-    form = await ben.opens("/member role @ben")
-    assert not (await ben.fills(form, role="coordinator", until="")).ok, "no end is the longest term"
-    post = (await accept(ana, "/member role @ben coordinator until:2028-12-31")).post()
+        assert "Nobody can extend their own term." in await send_rejected(ben, line)
+    assert "own term" in await send_rejected(ben, '/member import "@ben, , , , , 2035"')
+    await ben.send("/member show")
+    form = await ben.open_form("/member role @ben")
+    assert not (await ben.submit_form(form, role="coordinator", until="")).ok, "no end is the longest term"
+    post = (await send_ok(ana, "/member role @ben coordinator until:2028-12-31")).get_post()
     assert post == "ana extended the term of ben: coordinator until Sun 31 Dec 2028."
 
 
-async def test_beside_an_elected_coordinator_only_a_vote_adds_one(world: World) -> None:
-    ana, ben, chi, dan, eve, _, gus = await with_elected(world, "coordinator")
-    await world.person("zoe").gets("@friends")
+async def test_only_a_vote_adds_a_coordinator_once_one_is_elected(world: World) -> None:
+    ana, ben, chi, dan, eve, _, gus = await create_group_with_elected(world, "coordinator")
+    await world.get_actor("zoe").add_platform_role("@friends")
     for actor in (ana, gus):
         for line in (
             "/member role @ben coordinator",
@@ -101,178 +105,180 @@ async def test_beside_an_elected_coordinator_only_a_vote_adds_one(world: World) 
             "/member role @friends coordinator",
             "/member add @friends role:coordinator",
         ):
-            assert "Only a vote can add one" in await refuse(actor, line), line
-    await ana.says("/member role @ben coordinator")
-    await ana.presses("Ask members")
-    assert isinstance(world.answer, Form)
-    assert "Shall ben become a coordinator?" in (await ana.fills(world.answer)).text
-    await cast("P-4", "yes", ben, chi, dan, eve)
-    await finish(world)
+            assert "Only a vote can add one" in await send_rejected(actor, line), line
+    await ana.send("/member role @ben coordinator")
+    await ana.click("Ask members")
+    assert isinstance(world.last_response, Form)
+    assert "Shall ben become a coordinator?" in (await ana.submit_form(world.last_response)).text
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve)
+    await advance_past_poll(world)
     assert await list_holders(world) == {"ana", "ben", "gus"}
-    assert "The members elected ben." in await refuse(gus, "/member role @ben member")
+    assert "The members elected ben." in await send_rejected(gus, "/member role @ben member")
 
 
-async def test_a_platform_role_appoints_nobody_beside_an_elected_coordinator(world: World) -> None:
-    ana, ben, chi, dan, *_, gus = people = await established(world)
-    await ben.gets("@chairs")
-    await accept(ana, "/member role @chairs coordinator")
-    assert "ben is now coordinator" in (await accept(ben, "/member away tomorrow")).post()
+async def test_platform_role_appoints_no_coordinator_once_one_is_elected(world: World) -> None:
+    ana, ben, chi, dan, *_, gus = people = await create_steering_group(world)
+    await ben.add_platform_role("@chairs")
+    await send_ok(ana, "/member role @chairs coordinator")
+    assert "ben is now coordinator" in (await send_ok(ben, "/member away tomorrow")).get_post()
     await open_nominations(ana, gus)
-    await chi.gets("@chairs")
-    await accept(chi, "/member away tomorrow")
-    await finish(world)
-    await cast("P-3", "yes", *people)
-    await finish(world)
-    await dan.gets("@chairs")
+    await chi.add_platform_role("@chairs")
+    await send_ok(chi, "/member away tomorrow")
+    await advance_past_poll(world)
+    await cast_ballots("P-3", "yes", *people)
+    await advance_past_poll(world)
+    await dan.add_platform_role("@chairs")
     assert await list_holders(world) == {"ana", "ben", "gus"}
     for late in (chi, dan):
-        await refuse(late, "/member role @eve facilitator")
-    await accept(ben, "/member role @eve facilitator")
+        await send_rejected(late, "/member role @eve facilitator")
+    await send_ok(ben, "/member role @eve facilitator")
 
 
-async def test_a_coordinator_by_a_platform_role_can_be_recalled(world: World) -> None:
-    ana, ben, *others = await established(world)
-    await ben.gets("@chairs")
-    await accept(ana, "/member role @chairs coordinator")
-    await accept(ben, "/member away tomorrow")
-    await accept(others[0], "/member replace @ben")
-    await cast("P-2", "yes", *others)
-    await finish(world)
-    await ben.loses("@chairs")
-    await ben.gets("@chairs")
-    await refuse(ben, "/member role @eve facilitator")
+async def test_coordinator_by_platform_role_can_be_recalled(world: World) -> None:
+    ana, ben, *others = await create_steering_group(world)
+    await ben.add_platform_role("@chairs")
+    await send_ok(ana, "/member role @chairs coordinator")
+    await send_ok(ben, "/member away tomorrow")
+    await send_ok(others[0], "/member replace @ben")
+    await cast_ballots("P-2", "yes", *others)
+    await advance_past_poll(world)
+    await ben.remove_platform_role("@chairs")
+    await ben.add_platform_role("@chairs")
+    await send_rejected(ben, "/member role @eve facilitator")
     assert await list_holders(world) == {"ana", "chi"}
 
 
-async def test_an_old_invitation_is_no_way_to_appoint_a_coordinator(world: World) -> None:
-    ana, *_, gus = people = await established(world)
-    await accept(ana, '/member import "Zoe, , coordinator"')
+async def test_old_invitation_cannot_appoint_a_coordinator_after_an_election(world: World) -> None:
+    ana, *_, gus = people = await create_steering_group(world)
+    await send_ok(ana, '/member import "Zoe, , coordinator"')
     await open_nominations(ana, gus)
-    await finish(world)
-    await cast("P-3", "yes", *people)
-    await finish(world)
-    assert "Only a vote can add one" in await refuse(ana, "/member add @zoe role:coordinator")
+    await advance_past_poll(world)
+    await cast_ballots("P-3", "yes", *people)
+    await advance_past_poll(world)
+    assert "Only a vote can add one" in await send_rejected(ana, "/member add @zoe role:coordinator")
 
 
-async def test_an_invitation_that_nobody_has_accepted_can_be_corrected(world: World) -> None:
-    ana, *_ = await established(world)
-    await accept(ana, '/member import "Zoe, , coordinator"')
-    await accept(ana, "/member role Zoe member")
+async def test_unclaimed_invitation_can_be_corrected(world: World) -> None:
+    ana, *_ = await create_steering_group(world)
+    await send_ok(ana, '/member import "Zoe, , coordinator"')
+    await send_ok(ana, "/member role Zoe member")
     assert await list_holders(world) == {"ana"}
 
 
-async def test_undo_of_a_removal_is_no_way_to_appoint_a_coordinator(world: World) -> None:
-    ana, ben, *_ = await established(world)
-    await accept(ana, '/member import "Zoe, , coordinator"')
-    await accept(ana, '/member remove Zoe "A slip"')
-    await accept(ben, "/member replace @ana")
-    assert "Nobody can be appointed" in await refuse(ana, "/undo")
+async def test_undoing_a_removal_cannot_appoint_a_coordinator_during_a_recall(world: World) -> None:
+    ana, ben, *_ = await create_steering_group(world)
+    await send_ok(ana, '/member import "Zoe, , coordinator"')
+    await send_ok(ana, '/member remove Zoe "A slip"')
+    await send_ok(ben, "/member replace @ana")
+    assert "Nobody can be appointed" in await send_rejected(ana, "/undo")
 
 
-async def administers(actor: Actor, line: str) -> Heard:
-    request = actor.request(line)
-    request = replace(request, known=replace(request.known, administrator=True))
-    return Heard(await actor.world.stage.asks(actor.name, request))
+async def send_as_administrator(actor: Actor, line: str) -> InteractionResult:
+    request = actor.make_request(line)
+    request = replace(request, platform_info=replace(request.platform_info, is_admin=True))
+    return InteractionResult(await actor.world.simulation.submit_request(actor.name, request))
 
 
-async def test_an_administrator_appoints_a_coordinator_only_if_none_is_left(world: World) -> None:
-    ana, *_, gus = await with_elected(world, "coordinator")
-    root = world.person("root")
-    await ana.leaves()
-    assert "only if none is left" in (await administers(root, "/member role @ben coordinator")).text
-    await gus.leaves()
-    assert (await administers(root, "/member role @ben coordinator")).ok
+async def test_administrator_can_appoint_a_coordinator_only_if_none_is_left(world: World) -> None:
+    ana, *_, gus = await create_group_with_elected(world, "coordinator")
+    root = world.get_actor("root")
+    await ana.leave_workspace()
+    assert "only if none is left" in (await send_as_administrator(root, "/member role @ben coordinator")).text
+    await gus.leave_workspace()
+    assert (await send_as_administrator(root, "/member role @ben coordinator")).ok
 
 
-async def test_an_elected_facilitator_is_recalled_and_stays_out(world: World) -> None:
-    ana, ben, chi, dan, eve, fay, gus = await with_elected(world, "facilitator")
-    assert "was not elected" in await refuse(ben, "/member replace @chi")
-    assert "higher role" in await refuse(ben, "/member replace @gus by:@ana")
-    assert "Shall eve replace gus as facilitator?" in (await accept(ben, "/member replace @gus by:@eve")).text
-    await cast("P-4", "yes", ben, chi, dan, eve)
-    await finish(world)
-    assert f"{(await seats_of(world))['eve'].term_until:%F}" == "2028-12-31", "the rest of the term"
-    assert "vacant" not in await read(fay, "/inbox")
+async def test_recalled_facilitator_can_only_return_by_vote(world: World) -> None:
+    ana, ben, chi, dan, eve, fay, gus = await create_group_with_elected(world, "facilitator")
+    assert "was not elected" in await send_rejected(ben, "/member replace @chi")
+    assert "higher role" in await send_rejected(ben, "/member replace @gus by:@ana")
+    assert (
+        "Shall eve replace gus as facilitator?" in (await send_ok(ben, "/member replace @gus by:@eve")).text
+    )
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve)
+    await advance_past_poll(world)
+    assert f"{(await read_memberships(world))['eve'].term_ends_at:%F}" == "2028-12-31", "the rest of the term"
+    assert "vacant" not in await read_reply(fay, "/inbox")
 
-    await refuse(ana, "/member role @gus facilitator")
-    await refuse(ana, "/member role @gus coordinator")
-    await accept(gus, "/member leave")
-    await refuse(ana, "/member add @gus role:facilitator")
-    await accept(gus, "/join")
-    assert "Until Sun 31 Dec 2028, only a vote" in await refuse(ana, "/member role @gus facilitator")
+    await send_rejected(ana, "/member role @gus facilitator")
+    await send_rejected(ana, "/member role @gus coordinator")
+    await send_ok(gus, "/member leave")
+    await send_rejected(ana, "/member add @gus role:facilitator")
+    await send_ok(gus, "/join")
+    assert "Until Sun 31 Dec 2028, only a vote" in await send_rejected(ana, "/member role @gus facilitator")
 
-    await accept(ben, "/member replace @eve by:@gus")
-    await cast("P-5", "yes", ben, chi, dan, fay)
-    await finish(world)
+    await send_ok(ben, "/member replace @eve by:@gus")
+    await cast_ballots("P-5", "yes", ben, chi, dan, fay)
+    await advance_past_poll(world)
     assert await list_holders(world, Role.FACILITATOR) == {"gus"}
 
 
 @pytest.mark.parametrize("escape", ["/member resign", "/member leave"])
-async def test_stepping_down_does_not_escape_a_recall(world: World, escape: str) -> None:
-    ana, ben, chi, *others = await established(world)
-    await accept(ana, "/member role @ben coordinator")
-    await accept(chi, "/member replace @ben")
-    await cast("P-2", "yes", chi, *others)
-    await accept(ben, escape)
-    await ben.says("/join")
-    await refuse(ana, "/member role @ben coordinator")
-    await finish(world)
-    await accept(chi, "/member resign")
-    assert "lost an office by a vote" in await refuse(ana, "/member role @ben coordinator")
+async def test_resigning_or_leaving_does_not_evade_a_recall(world: World, escape: str) -> None:
+    ana, ben, chi, *others = await create_steering_group(world)
+    await send_ok(ana, "/member role @ben coordinator")
+    await send_ok(chi, "/member replace @ben")
+    await cast_ballots("P-2", "yes", chi, *others)
+    await send_ok(ben, escape)
+    await ben.send("/join")
+    await send_rejected(ana, "/member role @ben coordinator")
+    await advance_past_poll(world)
+    await send_ok(chi, "/member resign")
+    assert "lost an office by a vote" in await send_rejected(ana, "/member role @ben coordinator")
 
 
 @pytest.mark.parametrize("is_before_result", [False, True])
-async def test_erasure_does_not_escape_a_recall(world: World, is_before_result: bool) -> None:
-    ana, ben, chi, dan, eve, _, gus = await with_elected(world, "facilitator")
-    await accept(ben, "/member replace @gus")
-    await cast("P-4", "yes", ben, chi, dan, eve)
+async def test_erasure_does_not_evade_a_recall(world: World, is_before_result: bool) -> None:
+    ana, ben, chi, dan, eve, _, gus = await create_group_with_elected(world, "facilitator")
+    await send_ok(ben, "/member replace @gus")
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve)
     if not is_before_result:
-        await finish(world)
-    await accept(gus, "/privacy erase sure:yes")
-    await finish(world)
-    await accept(gus, "/join")
-    await accept(ana, "/member confirm @gus")
-    assert "Until Sun 31 Dec 2028, only a vote" in await refuse(ana, "/member role @gus facilitator")
-    await accept(ana, "/member role @chi facilitator")
+        await advance_past_poll(world)
+    await send_ok(gus, "/privacy erase sure:yes")
+    await advance_past_poll(world)
+    await send_ok(gus, "/join")
+    await send_ok(ana, "/member confirm @gus")
+    assert "Until Sun 31 Dec 2028, only a vote" in await send_rejected(ana, "/member role @gus facilitator")
+    await send_ok(ana, "/member role @chi facilitator")
 
 
-async def test_a_disqualification_lasts_a_year_at_least(world: World) -> None:
-    _, ben, *others = await established(world)
-    await accept(ben, "/member replace @ana")
-    await cast("P-2", "yes", ben, *others)
-    await world.passes(days=7)
-    await world.passes(days=364)
-    assert "lost an office by a vote" in await refuse(ben, "/member role @ana coordinator")
-    await world.passes(days=1)
-    assert "Members elect the coordinators" in await refuse(ben, "/member role @ana coordinator")
+async def test_disqualification_lasts_at_least_a_year(world: World) -> None:
+    _, ben, *others = await create_steering_group(world)
+    await send_ok(ben, "/member replace @ana")
+    await cast_ballots("P-2", "yes", ben, *others)
+    await world.advance(days=7)
+    await world.advance(days=364)
+    assert "lost an office by a vote" in await send_rejected(ben, "/member role @ana coordinator")
+    await world.advance(days=1)
+    assert "Members elect the coordinators" in await send_rejected(ben, "/member role @ana coordinator")
 
 
-async def test_a_recall_holds_although_the_successor_has_left(world: World) -> None:
-    ana, _ben, chi, *others = await established(world)
-    await accept(ana, "/member role @ben coordinator")
-    await accept(chi, "/member replace @ben")
-    await cast("P-2", "yes", chi, *others)
-    await accept(chi, "/member leave")
-    await finish(world)
+async def test_recall_applies_even_if_the_successor_has_left(world: World) -> None:
+    ana, _ben, chi, *others = await create_steering_group(world)
+    await send_ok(ana, "/member role @ben coordinator")
+    await send_ok(chi, "/member replace @ben")
+    await cast_ballots("P-2", "yes", chi, *others)
+    await send_ok(chi, "/member leave")
+    await advance_past_poll(world)
     assert await list_holders(world) == {"ana"}
 
 
-async def test_a_facilitator_who_was_voted_out_as_coordinator_does_not_stand_in(world: World) -> None:
-    ana, ben, chi, *others = await established(world)
-    await accept(chi, "/member replace @ana")
-    await cast("P-2", "yes", chi, *others)
-    await finish(world)
+async def test_recalled_coordinator_cannot_become_acting_coordinator(world: World) -> None:
+    ana, ben, chi, *others = await create_steering_group(world)
+    await send_ok(chi, "/member replace @ana")
+    await cast_ballots("P-2", "yes", chi, *others)
+    await advance_past_poll(world)
     for name in ("ana", "ben"):
-        await accept(chi, f"/member role @{name} facilitator")
-    await chi.leaves()
-    await refuse(ana, "/member role @dan observer")
-    await accept(ben, "/member role @dan observer")
+        await send_ok(chi, f"/member role @{name} facilitator")
+    await chi.leave_workspace()
+    await send_rejected(ana, "/member role @dan observer")
+    await send_ok(ben, "/member role @dan observer")
 
 
-async def test_only_an_elected_coordinator_closes_a_group_that_has_one(world: World) -> None:
-    ana, *_, gus = await with_elected(world, "coordinator")
-    assert "Only an elected coordinator" in await refuse(ana, "/group close sure:yes")
-    await accept(gus, "/group close sure:yes")
+async def test_only_an_elected_coordinator_can_close_a_group_that_has_one(world: World) -> None:
+    ana, *_, gus = await create_group_with_elected(world, "coordinator")
+    assert "Only an elected coordinator" in await send_rejected(ana, "/group close sure:yes")
+    await send_ok(gus, "/group close sure:yes")
 
 
 # Resignation
@@ -280,32 +286,34 @@ async def test_only_an_elected_coordinator_closes_a_group_that_has_one(world: Wo
 
 @pytest.mark.parametrize("line", ["/member resign", "/member role @gus member"])
 async def test_resigning_keeps_the_membership(world: World, line: str) -> None:
-    ana, ben, *_, gus = await with_elected(world, "facilitator")
-    await refuse(gus, "/member role @ben facilitator")
-    await refuse(gus, "/member role @gus coordinator")
-    assert "no office" in await refuse(ben, "/member resign")
-    assert (await accept(gus, line)).post() == "gus has resigned. New role: member."
+    ana, ben, *_, gus = await create_group_with_elected(world, "facilitator")
+    await send_rejected(gus, "/member role @ben facilitator")
+    await send_rejected(gus, "/member role @gus coordinator")
+    assert "no office" in await send_rejected(ben, "/member resign")
+    assert (await send_ok(gus, line)).get_post() == "gus has resigned. New role: member."
     assert (await list_positions(world))["gus"] == (Role.MEMBER, None, True)
-    assert "only a vote" in await refuse(ana, "/member role @gus facilitator until:2035-12-31")
+    assert "only a vote" in await send_rejected(ana, "/member role @gus facilitator until:2035-12-31")
 
 
-async def test_the_last_coordinator_proposes_a_successor_first(world: World) -> None:
-    ana, ben, chi, dan, eve, _, gus = await with_elected(world, "coordinator")
-    await accept(ana, "/member resign")
-    assert "Propose a successor first" in await refuse(gus, "/member resign")
-    await gus.presses("Ask members")
-    assert isinstance(world.answer, Form)
-    assert "Shall ben coordinate instead of gus?" in (await gus.fills(world.answer, by="@ben")).text
-    await cast("P-4", "yes", ben, chi, dan, eve)
-    await finish(world)
+async def test_last_coordinator_must_propose_a_successor_before_resigning(world: World) -> None:
+    ana, ben, chi, dan, eve, _, gus = await create_group_with_elected(world, "coordinator")
+    await send_ok(ana, "/member resign")
+    assert "Propose a successor first" in await send_rejected(gus, "/member resign")
+    await gus.click("Ask members")
+    assert isinstance(world.last_response, Form)
+    assert (
+        "Shall ben coordinate instead of gus?" in (await gus.submit_form(world.last_response, by="@ben")).text
+    )
+    await cast_ballots("P-4", "yes", ben, chi, dan, eve)
+    await advance_past_poll(world)
     assert await list_holders(world) == {"ben"}
 
 
 # Transparency
 
 
-async def test_every_change_of_an_office_is_a_line_in_the_channel(world: World) -> None:
-    ana, _, chi, *_ = await established(world)
+async def test_every_change_of_office_is_announced_in_the_channel(world: World) -> None:
+    ana, _, chi, *_ = await create_steering_group(world)
     for actor, line, post in (
         (ana, "/member role @ben facilitator", "ana appointed ben as facilitator."),
         (
@@ -324,48 +332,48 @@ async def test_every_change_of_an_office_is_a_line_in_the_channel(world: World) 
         ),
         (chi, "/member leave", "chi has left the group and no longer holds an office."),
     ):
-        assert post in (await accept(actor, line)).posts
-    assert not any("dan" in post for post in (await accept(ana, "/member role @dan observer")).posts)
+        assert post in (await send_ok(actor, line)).posts
+    assert not any("dan" in post for post in (await send_ok(ana, "/member role @dan observer")).posts)
 
 
-async def test_an_import_announces_its_appointments_in_one_message(world: World) -> None:
-    ana, *_ = await established(world)
+async def test_import_announces_its_appointments_in_one_message(world: World) -> None:
+    ana, *_ = await create_steering_group(world)
     people = " | ".join(f"@p{number}, , facilitator" for number in range(12))
     (post,) = (
-        text for text in (await accept(ana, f'/member import "{people}"')).posts if "appointed" in text
+        text for text in (await send_ok(ana, f'/member import "{people}"')).posts if "appointed" in text
     )
     assert post.count("appointed") == 10
     assert "2 more changes of office" in post
 
 
-async def test_the_report_counts_uses_of_power_and_names_people_only_to_members(world: World) -> None:
-    ana, ben, *_ = await established(world)
-    await accept(ana, "/member role @chi facilitator until:2027-06-30")
-    await accept(ana, "/member role @chi facilitator until:2028-06-30")
-    await accept(ana, "/member role @chi member")
+async def test_report_counts_privileged_acts_and_shows_names_only_to_members(world: World) -> None:
+    ana, ben, *_ = await create_steering_group(world)
+    await send_ok(ana, "/member role @chi facilitator until:2027-06-30")
+    await send_ok(ana, "/member role @chi facilitator until:2028-06-30")
+    await send_ok(ana, "/member role @chi member")
     counts = "Use of powers: 1 appointment, 1 term extended, 1 removal from office"
-    report = await read(ben, '/report "this year"')
+    report = await read_reply(ben, '/report "this year"')
     assert counts in report
     assert "Mon 21 Dec Term extended ana chi" in report
     for copy in (
-        await read(ben, '/report "this year" plain:yes'),
-        await read(world.person("zoe"), "/report"),
+        await read_reply(ben, '/report "this year" plain:yes'),
+        await read_reply(world.get_actor("zoe"), "/report"),
     ):
         assert counts in copy
         assert "chi" not in copy
 
 
-async def test_removing_several_people_asks_first_and_can_be_undone(world: World) -> None:
-    ana, *_ = await established(world)
+async def test_removing_several_members_needs_confirmation_and_can_be_undone(world: World) -> None:
+    ana, *_ = await create_steering_group(world)
     crowd = " ".join(f"@p{number}" for number in range(20))
-    await accept(ana, f"/member add {crowd}")
-    everybody = set(await seats_of(world))
-    assert "Remove 21 people" in await read(ana, f'/member remove @ben {crowd} "Inactive"')
-    assert set(await seats_of(world)) == everybody
-    assert (await ana.presses("Remove 21 people")).ok
-    assert len(await seats_of(world)) == 6
-    assert (await ana.presses("Undo")).ok
-    assert set(await seats_of(world)) == everybody
+    await send_ok(ana, f"/member add {crowd}")
+    everybody = set(await read_memberships(world))
+    assert "Remove 21 people" in await read_reply(ana, f'/member remove @ben {crowd} "Inactive"')
+    assert set(await read_memberships(world)) == everybody
+    assert (await ana.click("Remove 21 people")).ok
+    assert len(await read_memberships(world)) == 6
+    assert (await ana.click("Undo")).ok
+    assert set(await read_memberships(world)) == everybody
 
 
 # Only one module writes offices
@@ -422,7 +430,7 @@ def is_office_write(node: ast.AST, function: ast.AST) -> bool:
         "memberships.add_membership(tx, 1, 1, 1, name, Role.COORDINATOR, now)",
     ],
 )
-def test_a_write_to_an_office_is_detected(statement: str) -> None:
+def test_write_to_an_office_is_detected(statement: str) -> None:
     assert list_office_writes(f"def handle(): {statement}")
 
 

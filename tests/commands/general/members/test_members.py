@@ -9,18 +9,24 @@ import pytest
 
 from bot.errors import ErrorCode
 from bot.models.members import JoinPolicy
-from tests.support.harness import World, text_of
-from tests.support.scenarios.new_groups import chartered, formed, record_of, seats_of, tea
+from tests.support.harness import World, format_response
+from tests.support.scenarios.new_groups import (
+    activate_group,
+    create_empty_group,
+    create_established_group,
+    list_audit_entries,
+    read_memberships,
+)
 
 # Joining
 
 
 async def test_joining_is_immediate(world: World) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    joined = await ben.says('/member join civil society region:Africa affiliation:"ACME Ltd"')
+    await create_empty_group(world)
+    ben = world.get_actor("ben")
+    joined = await ben.send('/member join civil society region:Africa affiliation:"ACME Ltd"')
     assert joined.text.startswith("Welcome to Tea WG. You represent: civil society.")
-    membership = (await seats_of(world))["ben"]
+    membership = (await read_memberships(world))["ben"]
     assert (membership.number, membership.stakeholder, membership.pending) == (2, "civil society", False)
     assert (membership.region, membership.affiliation) == ("Africa", "ACME Ltd")
 
@@ -28,72 +34,72 @@ async def test_joining_is_immediate(world: World) -> None:
 @pytest.mark.parametrize(
     "text", ["technical community", "TECH", '"technical community"', "téchnical-community"]
 )
-async def test_the_beginning_of_a_name_is_enough(world: World, text: str) -> None:
-    await tea(world)
-    assert "You represent: technical community." in (await world.person("ben").says(f"/join {text}")).text
+async def test_stakeholder_group_is_matched_by_prefix(world: World, text: str) -> None:
+    await create_empty_group(world)
+    assert "You represent: technical community." in (await world.get_actor("ben").send(f"/join {text}")).text
 
 
-async def test_a_name_that_fits_none_or_two_is_answered_with_those_that_are(world: World) -> None:
-    ana, ben = await tea(world), world.person("ben")
-    rejected = await ben.says("/join press")
-    assert rejected.why is ErrorCode.NOT_FOUND
+async def test_unknown_or_ambiguous_stakeholder_group_lists_the_options(world: World) -> None:
+    ana, ben = await create_empty_group(world), world.get_actor("ben")
+    rejected = await ben.send("/join press")
+    assert rejected.error_code is ErrorCode.NOT_FOUND
     assert "government, private sector, civil society and technical community" in rejected.text
-    await ana.says('/group set stakeholders:"civil society | civil service"')
-    assert "civil society and civil service" in (await ben.says("/join civil")).text
+    await ana.send('/group set stakeholders:"civil society | civil service"')
+    assert "civil society and civil service" in (await ben.send("/join civil")).text
 
 
-async def test_everyday_words_for_stakeholder_groups(world: World) -> None:
-    await tea(world)
-    ben, cleo, dora = world.people("ben", "cleo", "dora")
-    assert "You represent: civil society." in (await ben.says("/join ngo")).text
-    assert "You represent: private sector." in (await cleo.says("/join business")).text
-    assert "There is no stakeholder group “wizards”." in (await dora.says("/join wizards")).text
-    assert "You represent: technical community." in (await dora.presses("Technical community")).text
+async def test_stakeholder_group_synonyms_are_accepted(world: World) -> None:
+    await create_empty_group(world)
+    ben, cleo, dora = world.get_actors("ben", "cleo", "dora")
+    assert "You represent: civil society." in (await ben.send("/join ngo")).text
+    assert "You represent: private sector." in (await cleo.send("/join business")).text
+    assert "There is no stakeholder group “wizards”." in (await dora.send("/join wizards")).text
+    assert "You represent: technical community." in (await dora.click("Technical community")).text
 
 
-async def test_an_observer_watches_until_they_take_part(world: World) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    assert "You can read, and add comments." in (await ben.says("/join government role:observer")).text
-    assert (await ben.says("/join government role:observer")).why is ErrorCode.CONFLICT
-    assert (await ben.says("/join government role:member")).ok
-    assert (await seats_of(world))["ben"].role == "member"
-    assert (await ben.says("/join government role:coordinator")).why is ErrorCode.MALFORMED, (
+async def test_observer_can_become_a_member_but_not_a_coordinator(world: World) -> None:
+    await create_empty_group(world)
+    ben = world.get_actor("ben")
+    assert "You can read, and add comments." in (await ben.send("/join government role:observer")).text
+    assert (await ben.send("/join government role:observer")).error_code is ErrorCode.CONFLICT
+    assert (await ben.send("/join government role:member")).ok
+    assert (await read_memberships(world))["ben"].role == "member"
+    assert (await ben.send("/join government role:coordinator")).error_code is ErrorCode.MALFORMED, (
         "nobody promotes themselves"
     )
 
 
-async def test_where_a_coordinator_lets_people_in(world: World) -> None:
-    ana, ben = await chartered(world), world.person("ben")
-    response = await ben.says("/join government")
+async def test_applicant_has_no_rights_until_approved(world: World) -> None:
+    ana, ben = await create_established_group(world), world.get_actor("ben")
+    response = await ben.send("/join government")
     assert response.text == "ana is asked to let you in."
-    assert (await ben.says('/poll open "Tea?"')).why is ErrorCode.NOT_ALLOWED
-    await ana.says('/poll open "Tea?"')
+    assert (await ben.send('/poll open "Tea?"')).error_code is ErrorCode.NOT_ALLOWED
+    await ana.send('/poll open "Tea?"')
     for names in ("votes", "voters"):
-        assert (await ben.says(f"/poll show P-1 part:{names}")).text == "Only members can see names."
-    assert "Tea WG: ben wants to join. Government." in (await ana.says("/inbox")).text
-    await world.restarts()
-    assert (await ana.presses("Let in")).ok
-    assert not (await seats_of(world))["ben"].pending
-    assert "In Tea WG you represent: government." in (await ben.whispers("/inbox")).text
-    assert (await ana.presses("Let in")).why is ErrorCode.CONFLICT
-    assert "wants to join" not in (await ana.says("/inbox")).text
+        assert (await ben.send(f"/poll show P-1 part:{names}")).text == "Only members can see names."
+    assert "Tea WG: ben wants to join. Government." in (await ana.send("/inbox")).text
+    await world.restart()
+    assert (await ana.click("Let in")).ok
+    assert not (await read_memberships(world))["ben"].pending
+    assert "In Tea WG you represent: government." in (await ben.send_dm("/inbox")).text
+    assert (await ana.click("Let in")).error_code is ErrorCode.CONFLICT
+    assert "wants to join" not in (await ana.send("/inbox")).text
 
 
-async def test_how_somebody_came_in_is_kept(world: World) -> None:
+async def test_join_method_is_stored(world: World) -> None:
     """A member who joined without approval counts as new for seven days."""
-    ana = await tea(world)
-    ben, cleo, dan = world.people("ben", "cleo", "dan")
-    await ben.says("/join government")
-    await formed(world)
-    await cleo.says("/join government")
-    await ana.says("/member import @eve, government | Fay, government")
-    await ana.says("/group set joining:approved")
-    await dan.says("/join government")
-    assert (await ana.says("/member confirm @dan")).ok
+    ana = await create_empty_group(world)
+    ben, cleo, dan = world.get_actors("ben", "cleo", "dan")
+    await ben.send("/join government")
+    await activate_group(world)
+    await cleo.send("/join government")
+    await ana.send("/member import @eve, government | Fay, government")
+    await ana.send("/group set joining:approved")
+    await dan.send("/join government")
+    assert (await ana.send("/member confirm @dan")).ok
     join_methods = {
-        name: (membership.arrival, membership.is_new(world.now))
-        for name, membership in (await seats_of(world)).items()
+        name: (membership.join_method, membership.is_new(world.now))
+        for name, membership in (await read_memberships(world)).items()
     }
     assert join_methods == {
         "ana": ("founder", False),
@@ -103,66 +109,68 @@ async def test_how_somebody_came_in_is_kept(world: World) -> None:
         "eve": ("added", False),
         "Fay": ("invited", False),
     }
-    assert not (await seats_of(world))["cleo"].is_new(world.now + timedelta(days=7))
+    assert not (await read_memberships(world))["cleo"].is_new(world.now + timedelta(days=7))
 
 
 # Changing stakeholder group
 
 
-async def test_one_changes_at_most_once_in_90_days(world: World) -> None:
-    await chartered(world, JoinPolicy.OPEN)
-    ben = world.person("ben")
-    await ben.says("/join government")
-    assert (await ben.says("/join civil society")).ok
-    rejected = await ben.says("/join private sector")
+async def test_stakeholder_group_can_change_once_in_90_days(world: World) -> None:
+    await create_established_group(world, JoinPolicy.OPEN)
+    ben = world.get_actor("ben")
+    await ben.send("/join government")
+    assert (await ben.send("/join civil society")).ok
+    rejected = await ben.send("/join private sector")
     assert rejected.text == "You can change your stakeholder group once in 90 days, next on Mon 1 Mar 2027."
-    await ben.says("/member leave")
-    assert (await ben.says("/join private sector")).why is ErrorCode.CONFLICT, "leaving is no way round it"
-    await world.passes(days=90)
-    assert (await ben.says("/join private sector")).ok
-    assert (await seats_of(world))["ben"].number == 2
+    await ben.send("/member leave")
+    assert (await ben.send("/join private sector")).error_code is ErrorCode.CONFLICT, (
+        "leaving is no way round it"
+    )
+    await world.advance(days=90)
+    assert (await ben.send("/join private sector")).ok
+    assert (await read_memberships(world))["ben"].number == 2
 
 
-async def test_under_approval_a_member_keeps_the_seat_until_there_is_an_answer(world: World) -> None:
-    ana, ben = await chartered(world), world.person("ben")
-    await ana.says("/member add @ben government")
-    await ana.says('/poll open "Tea?"')
+async def test_stakeholder_group_change_takes_effect_only_after_approval(world: World) -> None:
+    ana, ben = await create_established_group(world), world.get_actor("ben")
+    await ana.send("/member add @ben government")
+    await ana.send('/poll open "Tea?"')
     for label, speaks_for in (("Decline", "government"), ("Accept", "civil society")):
-        response = await ben.says("/join civil society")
+        response = await ben.send("/join civil society")
         assert response.text.endswith("ana is asked. Nothing changes until then.")
-        assert (await seats_of(world))["ben"].stakeholder == "government"
-        assert (await ben.says("/member show")).ok, "still a member"
-        assert "Tea WG: ben wants to represent: civil society." in (await ana.says("/inbox")).text
-        assert (await ana.presses(label)).text == f"ben represents: {speaks_for}."
-        assert f"In Tea WG you represent: {speaks_for}." in (await ben.says("/inbox")).text
-    assert (await ana.says("/join government")).ok, "a coordinator asks nobody"
+        assert (await read_memberships(world))["ben"].stakeholder == "government"
+        assert (await ben.send("/member show")).ok, "still a member"
+        assert "Tea WG: ben wants to represent: civil society." in (await ana.send("/inbox")).text
+        assert (await ana.click(label)).text == f"ben represents: {speaks_for}."
+        assert f"In Tea WG you represent: {speaks_for}." in (await ben.send("/inbox")).text
+    assert (await ana.send("/join government")).ok, "a coordinator asks nobody"
 
 
 # Adding members
 
 
-async def test_people_are_added(world: World) -> None:
-    ana = await chartered(world)
-    added = await ana.says("/member add @ben private sector role:facilitator region:Asia affiliation:ACME")
+async def test_coordinator_can_add_members(world: World) -> None:
+    ana = await create_established_group(world)
+    added = await ana.send("/member add @ben private sector role:facilitator region:Asia affiliation:ACME")
     assert added.text == "Added: ben (private sector)\nRole: facilitator"
-    membership = (await seats_of(world))["ben"]
+    membership = (await read_memberships(world))["ben"]
     assert (membership.role, membership.region, membership.affiliation, membership.pending) == (
         "facilitator",
         "Asia",
         "ACME",
         False,
     )
-    assert (await ana.says("/member add @cleo, @dan, @ben government")).text == (
+    assert (await ana.send("/member add @cleo, @dan, @ben government")).text == (
         "Added: cleo and dan (government)\nAlready members: ben"
     )
-    assert (await ana.says("/member add @eve")).ok, "they can choose a stakeholder group themselves"
-    assert "ana added you to Tea WG." in (await world.person("cleo").whispers("/inbox")).text
+    assert (await ana.send("/member add @eve")).ok, "they can choose a stakeholder group themselves"
+    assert "ana added you to Tea WG." in (await world.get_actor("cleo").send_dm("/inbox")).text
 
 
-async def test_what_cannot_be_is_refused_and_changes_nothing(world: World) -> None:
-    ana = await tea(world)
-    await world.person("ben").says("/join government")
-    before = len(await world.reads(record_of))
+async def test_invalid_member_commands_change_nothing(world: World) -> None:
+    ana = await create_empty_group(world)
+    await world.get_actor("ben").send("/join government")
+    before = len(await world.read_db(list_audit_entries))
     for line, code in [
         ("/member add @ben government", ErrorCode.CONFLICT),
         ("/member add @zoe press", ErrorCode.NOT_FOUND),
@@ -179,16 +187,16 @@ async def test_what_cannot_be_is_refused_and_changes_nothing(world: World) -> No
         ("/member list press", ErrorCode.NOT_FOUND),
         ("/member list page:2", ErrorCode.MALFORMED),
     ]:
-        rejected = await ana.says(line)
-        assert rejected.why is code, line
-        assert len(await world.reads(record_of)) == before
+        rejected = await ana.send(line)
+        assert rejected.error_code is code, line
+        assert len(await world.read_db(list_audit_entries)) == before
 
 
-async def test_only_a_coordinator_decides_about_others(world: World) -> None:
-    ana = await tea(world)
-    ben, cleo, dora = world.people("ben", "cleo", "dora")
-    await ben.says("/join government")
-    await ana.says("/member add @cleo government role:facilitator")
+async def test_only_a_coordinator_can_manage_other_members(world: World) -> None:
+    ana = await create_empty_group(world)
+    ben, cleo, dora = world.get_actors("ben", "cleo", "dora")
+    await ben.send("/join government")
+    await ana.send("/member add @cleo government role:facilitator")
     for line in [
         "/member add @zoe government",
         "/member import @zoe, government",
@@ -198,71 +206,71 @@ async def test_only_a_coordinator_decides_about_others(world: World) -> None:
         "/member away until:tomorrow who:@ana",
     ]:
         for person in (ben, cleo, dora):
-            assert (await person.says(line)).why is ErrorCode.NOT_ALLOWED
+            assert (await person.send(line)).error_code is ErrorCode.NOT_ALLOWED
 
 
 # Staff
 
 
-async def test_staff_coordinate_without_a_vote(world: World) -> None:
+async def test_staff_coordinator_has_no_vote(world: World) -> None:
     """A secretariat is not on the voter roll, in a stakeholder group or counted for the quorum."""
-    ana, sam = await tea(world), world.person("sam")
-    await sam.says("/join government")
-    appointed = await ana.says("/member role @sam coordinator vote:no")
+    ana, sam = await create_empty_group(world), world.get_actor("sam")
+    await sam.send("/join government")
+    appointed = await ana.send("/member role @sam coordinator vote:no")
     assert appointed.text == "Changed: sam, now coordinator, without a vote."
-    membership = (await seats_of(world))["sam"]
-    assert (membership.stakeholder, membership.votes) == ("", False)
-    await ana.says('/poll open "More tea?"')
-    assert (await sam.says("/poll vote P-1 yes")).why is ErrorCode.NOT_ALLOWED
-    assert (await sam.says("/join government")).why is ErrorCode.CONFLICT, "they would have a say"
-    assert (await sam.says("/group set name:Ours")).ok
-    assert "Staff: sam" in (await ana.says("/member list")).text
-    assert (await ana.says("/member role @sam coordinator vote:yes")).ok
-    assert (await ana.says("/member role @sam member vote:no")).why is ErrorCode.MALFORMED
+    membership = (await read_memberships(world))["sam"]
+    assert (membership.stakeholder, membership.can_vote) == ("", False)
+    await ana.send('/poll open "More tea?"')
+    assert (await sam.send("/poll vote P-1 yes")).error_code is ErrorCode.NOT_ALLOWED
+    assert (await sam.send("/join government")).error_code is ErrorCode.CONFLICT, "they would have a say"
+    assert (await sam.send("/group set name:Ours")).ok
+    assert "Staff: sam" in (await ana.send("/member list")).text
+    assert (await ana.send("/member role @sam coordinator vote:yes")).ok
+    assert (await ana.send("/member role @sam member vote:no")).error_code is ErrorCode.MALFORMED
 
 
 # Role changes, leaving and removal
 
 
-async def test_who_gets_a_role_is_told(world: World) -> None:
-    ana, ben = await tea(world), world.person("ben")
-    await ben.says("/join government")
-    await ana.says("/member role @ben facilitator")
+async def test_member_is_notified_of_a_new_role(world: World) -> None:
+    ana, ben = await create_empty_group(world), world.get_actor("ben")
+    await ben.send("/join government")
+    await ana.send("/member role @ben facilitator")
     assert [
-        "Your role in Tea WG: facilitator." in text for text in (await world.passes(days=1)).told("ben")
+        "Your role in Tea WG: facilitator." in text for text in (await world.advance(days=1)).list_dms("ben")
     ] == [True]
 
 
-async def test_the_last_coordinator_stays(world: World) -> None:
-    ana, ben = await tea(world), world.person("ben")
-    await ben.says("/join government")
-    assert (await ana.says("/member leave")).text.startswith("You are the only coordinator.")
-    await ana.says("/member show")
-    assert (await ana.presses("Leave group")).text.startswith("You are the only coordinator.")
-    await ana.says("/member role @ben coordinator")
-    assert (await ana.says("/member leave")).ok
-    assert (await ben.says("/member leave")).why is ErrorCode.CONFLICT
+async def test_last_coordinator_cannot_leave(world: World) -> None:
+    ana, ben = await create_empty_group(world), world.get_actor("ben")
+    await ben.send("/join government")
+    assert (await ana.send("/member leave")).text.startswith("You are the only coordinator.")
+    await ana.send("/member show")
+    assert (await ana.click("Leave group")).text.startswith("You are the only coordinator.")
+    await ana.send("/member role @ben coordinator")
+    assert (await ana.send("/member leave")).ok
+    assert (await ben.send("/member leave")).error_code is ErrorCode.CONFLICT
 
 
-async def test_who_was_removed_reads_why_and_is_looked_at_before_they_come_back(world: World) -> None:
-    ana, ben = await tea(world), world.person("ben")
-    await ben.says("/join government")
-    removed = await ana.says('/member remove @ben "Changed employer."')
+async def test_removed_member_sees_the_reason_and_needs_approval_to_rejoin(world: World) -> None:
+    ana, ben = await create_empty_group(world), world.get_actor("ben")
+    await ben.send("/join government")
+    removed = await ana.send('/member remove @ben "Changed employer."')
     assert removed.text == "Removed: ben. “Changed employer.”\n[1] Undo"
-    assert "You are no longer a member of Tea WG: Changed employer." in (await ben.whispers("/inbox")).text
-    assert "asked to let you in" in (await ben.says("/join civil society")).text
-    assert (await ana.says("/member confirm @ben")).ok
-    assert "no longer a member" not in (await ben.whispers("/inbox")).text
+    assert "You are no longer a member of Tea WG: Changed employer." in (await ben.send_dm("/inbox")).text
+    assert "asked to let you in" in (await ben.send("/join civil society")).text
+    assert (await ana.send("/member confirm @ben")).ok
+    assert "no longer a member" not in (await ben.send_dm("/inbox")).text
     # A member who left voluntarily can rejoin without approval.
-    await ben.says("/member leave")
-    assert "Welcome" in (await ben.says("/join civil society")).text
+    await ben.send("/member leave")
+    assert "Welcome" in (await ben.send("/join civil society")).text
 
 
-async def test_names_and_reasons_stand_beside_the_record_never_in_it(world: World) -> None:
-    ana = await tea(world)
-    await world.person("ben").says("/join government region:Atlantis affiliation:ACME")
-    await ana.says('/member remove @ben "Changed employer."')
-    bodies = await world.reads(lambda tx: [entry.body for entry in record_of(tx)])
+async def test_personal_values_are_kept_out_of_audit_entries(world: World) -> None:
+    ana = await create_empty_group(world)
+    await world.get_actor("ben").send("/join government region:Atlantis affiliation:ACME")
+    await ana.send('/member remove @ben "Changed employer."')
+    bodies = await world.read_db(lambda tx: [entry.body for entry in list_audit_entries(tx)])
     for personal in ("ben", "Atlantis", "ACME", "employer"):
         assert personal not in "".join(bodies)
     assert '"participant":2' in bodies[-1]
@@ -271,27 +279,27 @@ async def test_names_and_reasons_stand_beside_the_record_never_in_it(world: Worl
 # Listing
 
 
-async def test_a_long_list_has_pages(world: World) -> None:
-    ana = await tea(world)
-    await ana.says("/member import " + " | ".join(f"@p{n:02}, government" for n in range(30)))
-    first = await ana.says("/member list government")
+async def test_long_member_list_is_paginated(world: World) -> None:
+    ana = await create_empty_group(world)
+    await ana.send("/member import " + " | ".join(f"@p{n:02}, government" for n in range(30)))
+    first = await ana.send("/member list government")
     assert "30 members" in first.text
     assert "p24" in first.text
     assert "p25" not in first.text
-    assert "p29" in (await ana.presses("Next")).text
+    assert "p29" in (await ana.click("Next")).text
 
 
-async def test_a_request_that_comes_twice_is_done_once(world: World) -> None:
-    await tea(world)
-    request = world.person("ben").request("/join government")
-    first, second = await world.sends(request), await world.sends(request)
-    assert text_of(first) == text_of(second)
-    assert "Welcome" in text_of(first)
+async def test_repeated_join_request_is_idempotent(world: World) -> None:
+    await create_empty_group(world)
+    request = world.get_actor("ben").make_request("/join government")
+    first, second = await world.dispatch(request), await world.dispatch(request)
+    assert format_response(first) == format_response(second)
+    assert "Welcome" in format_response(first)
 
 
-async def test_a_bot_is_no_member(world: World) -> None:
-    ana = await tea(world)
-    request = ana.request("/member add @robot government")
-    bots = frozenset(request.known.mentions.values())
-    rejected = await world.sends(replace(request, known=replace(request.known, bots=bots)))
-    assert "robot is a bot." in text_of(rejected)
+async def test_bot_cannot_be_added(world: World) -> None:
+    ana = await create_empty_group(world)
+    request = ana.make_request("/member add @robot government")
+    bots = frozenset(request.platform_info.mentions.values())
+    rejected = await world.dispatch(replace(request, platform_info=replace(request.platform_info, bots=bots)))
+    assert "robot is a bot." in format_response(rejected)

@@ -13,11 +13,11 @@ from hypothesis import strategies as st
 
 from bot.errors import CommandError
 from bot.models.members import Role
-from bot.parse.member_lists import ListedPerson, PastedList
+from bot.parse.member_lists import ListedPerson, PastedMemberList
 from commands.general.groups import rules as group_rules
-from commands.general.groups.rules import Plan, address_of, is_address
+from commands.general.groups.rules import StakeholderPlan, is_valid_page_address, make_page_address
 from commands.general.members import rules
-from commands.general.members.rules import Span, fitting, taken_back, united, without
+from commands.general.members.rules import TimeSpan, add_span, extend_to_midnight, match_names, subtract_span
 from storage.db.normalize import normalize_name
 from storage.groups.groups import StakeholderGroup
 
@@ -30,14 +30,14 @@ NOON = datetime(2026, 12, 1, 12, 0, tzinfo=UTC)
 @pytest.mark.parametrize(
     ("days", "days_left"), [(None, None), (0, 90), (1, 89), (89, 1), (90, None), (91, None)]
 )
-def test_one_stays_90_days_after_a_change(days: int | None, days_left: int | None) -> None:
+def test_next_stakeholder_change_is_allowed_after_90_days(days: int | None, days_left: int | None) -> None:
     moved_at = None if days is None else NOON - timedelta(days=days)
-    again = rules.moves_again(moved_at, NOON)
+    again = rules.find_next_change_time(moved_at, NOON)
     assert again == (None if days_left is None else NOON + timedelta(days=days_left))
 
 
-def test_a_second_less_than_90_days_is_too_soon() -> None:
-    assert rules.moves_again(NOON - timedelta(days=90) + timedelta(seconds=1), NOON) is not None
+def test_one_second_short_of_90_days_is_too_soon() -> None:
+    assert rules.find_next_change_time(NOON - timedelta(days=90) + timedelta(seconds=1), NOON) is not None
 
 
 @pytest.mark.parametrize(
@@ -52,22 +52,22 @@ def test_a_second_less_than_90_days_is_too_soon() -> None:
         ("", []),
     ],
 )
-def test_the_beginning_of_a_name_is_enough_where_only_one_begins_so(text: str, expected: list[int]) -> None:
-    assert fitting(text, ["government", "civil society", "civil society abroad"]) == expected
+def test_exact_name_wins_over_prefix_matches(text: str, expected: list[int]) -> None:
+    assert match_names(text, ["government", "civil society", "civil society abroad"]) == expected
 
 
 # Absences
 
 
-def hour(n: int) -> datetime:
+def hours_after_noon(n: int) -> datetime:
     return NOON + timedelta(hours=n)
 
 
-def span(since: int, until: int) -> Span:
-    return hour(since), hour(until)
+def make_span(since: int, until: int) -> TimeSpan:
+    return hours_after_noon(since), hours_after_noon(until)
 
 
-def hours_of(spans: list[Span]) -> set[datetime]:
+def expand_to_hours(spans: list[TimeSpan]) -> set[datetime]:
     return {
         since + timedelta(hours=n)
         for since, until in spans
@@ -75,36 +75,38 @@ def hours_of(spans: list[Span]) -> set[datetime]:
     }
 
 
-spans = st.tuples(st.integers(0, 60), st.integers(1, 20)).map(lambda pair: span(pair[0], pair[0] + pair[1]))
+SPANS = st.tuples(st.integers(0, 60), st.integers(1, 20)).map(
+    lambda pair: make_span(pair[0], pair[0] + pair[1])
+)
 
 
-@given(st.lists(spans, max_size=12))
-def test_absences_unite_to_spans_that_lie_apart(declared: list[Span]) -> None:
-    merged: list[Span] = []
+@given(st.lists(SPANS, max_size=12))
+def test_absences_merge_into_disjoint_spans(declared: list[TimeSpan]) -> None:
+    merged: list[TimeSpan] = []
     for absence in declared:
-        merged = united(merged, absence)
-    assert hours_of(merged) == hours_of(declared)
+        merged = add_span(merged, absence)
+    assert expand_to_hours(merged) == expand_to_hours(declared)
     assert all(first[1] < second[0] for first, second in pairwise(merged))
 
 
-@given(st.lists(spans, max_size=8), spans)
-def test_taking_back_leaves_all_else(declared: list[Span], withdrawn: Span) -> None:
-    merged: list[Span] = []
+@given(st.lists(SPANS, max_size=8), SPANS)
+def test_withdrawing_an_absence_keeps_all_other_hours(declared: list[TimeSpan], withdrawn: TimeSpan) -> None:
+    merged: list[TimeSpan] = []
     for absence in declared:
-        merged = united(merged, absence)
-    rest = without(merged, withdrawn)
-    assert hours_of(rest) == hours_of(merged) - hours_of([withdrawn])
+        merged = add_span(merged, absence)
+    rest = subtract_span(merged, withdrawn)
+    assert expand_to_hours(rest) == expand_to_hours(merged) - expand_to_hours([withdrawn])
     assert all(since < until for since, until in rest)
 
 
-def test_absences_that_touch_become_one() -> None:
-    assert united([span(0, 2)], span(2, 3)) == [span(0, 3)]
+def test_adjacent_absences_are_merged() -> None:
+    assert add_span([make_span(0, 2)], make_span(2, 3)) == [make_span(0, 3)]
 
 
-def test_taking_back_a_last_day_takes_its_last_minute_too() -> None:
+def test_withdrawing_the_last_day_includes_its_last_minute() -> None:
     until = datetime(2026, 12, 7, 23, 59, tzinfo=UTC)
-    assert taken_back((NOON, until), "UTC") == (NOON, until + timedelta(minutes=1))
-    assert taken_back((NOON, hour(3)), "UTC") == (NOON, hour(3))
+    assert extend_to_midnight((NOON, until), "UTC") == (NOON, until + timedelta(minutes=1))
+    assert extend_to_midnight((NOON, hours_after_noon(3)), "UTC") == (NOON, hours_after_noon(3))
 
 
 # Pasted lists
@@ -120,25 +122,25 @@ def test_taking_back_a_last_day_takes_its_last_minute_too() -> None:
         '"@ana", "government"\n"Ben Okri", civil society, FACILITATOR, Africa, "ACME"',
     ],
 )
-def test_a_pasted_list_is_read_however_it_is_separated(pasted: str) -> None:
-    assert read(pasted) == [
+def test_member_list_accepts_common_separators(pasted: str) -> None:
+    assert parse_member_list(pasted) == [
         ListedPerson("@ana", "government"),
         ListedPerson("Ben Okri", "civil society", Role.FACILITATOR, "Africa", "ACME"),
     ]
 
 
-def read(pasted: str) -> list[ListedPerson]:
+def parse_member_list(pasted: str) -> list[ListedPerson]:
     """Parse a list for a group whose only stakeholder group is civil society."""
-    member_list = PastedList(pasted)
+    member_list = PastedMemberList(pasted)
     return [
         person
         for _, line in member_list.lines
-        for person in member_list.people(line, lambda name: name == "civil society")
+        for person in member_list.parse_line(line, lambda name: name == "civil society")
     ]
 
 
-KAJA = ListedPerson("Kaja Petersen", "civil society", address="kaja@pano.example")
-HLA = ListedPerson("Hla", address="hla@gov.example")
+KAJA = ListedPerson("Kaja Petersen", "civil society", email="kaja@pano.example")
+HLA = ListedPerson("Hla", email="hla@gov.example")
 
 
 @pytest.mark.parametrize(
@@ -148,17 +150,20 @@ HLA = ListedPerson("Hla", address="hla@gov.example")
         ("Kaja Petersen, kaja@pano.example, civil society", [KAJA]),
         ("kaja@pano.example, Kaja Petersen, civil society", [KAJA]),
         ("Petersen, Kaja <kaja@pano.example>, civil society", [KAJA]),
-        ("kaja.petersen@pano.example, civil society", [replace(KAJA, address="kaja.petersen@pano.example")]),
-        ("kaja@pano.example\tcivil society\tfacilitator", [replace(KAJA, who="Kaja", role=Role.FACILITATOR)]),
+        ("kaja.petersen@pano.example, civil society", [replace(KAJA, email="kaja.petersen@pano.example")]),
+        (
+            "kaja@pano.example\tcivil society\tfacilitator",
+            [replace(KAJA, name="Kaja", role=Role.FACILITATOR)],
+        ),
         ("To: Kaja Petersen <kaja@pano.example>, hla@gov.example", [replace(KAJA, stakeholder=""), HLA]),
         ('"Petersen, Kaja" <kaja@pano.example>; <hla@gov.example>;', [replace(KAJA, stakeholder=""), HLA]),
         ("Petersen, Kaja <kaja@pano.example>, hla@gov.example", [replace(KAJA, stakeholder=""), HLA]),
-        ("hla@gov.example kaja@pano.example", [HLA, replace(KAJA, who="Kaja", stakeholder="")]),
+        ("hla@gov.example kaja@pano.example", [HLA, replace(KAJA, name="Kaja", stakeholder="")]),
         (
             "Mail;Phone;Last name;First name;Language\nkaja@pano.example;12;Petersen;Kaja;french",
             [replace(KAJA, stakeholder="", language="fr")],
         ),
-        ("Role,Stakeholder,E-mail\n,civil society,kaja@pano.example", [replace(KAJA, who="Kaja")]),
+        ("Role,Stakeholder,E-mail\n,civil society,kaja@pano.example", [replace(KAJA, name="Kaja")]),
         ("E-mail\nhla@gov.example", [HLA]),
         ("'hla@gov.example'", [HLA]),
         ("“hla@gov.example”", [HLA]),
@@ -168,23 +173,21 @@ HLA = ListedPerson("Hla", address="hla@gov.example")
         ("<mailto:hla@gov.example>", [HLA]),
         ("'mailto:hla@gov.example'", [HLA]),
         ("‘Kaja Petersen’ <'kaja@pano.example'>, civil society", [KAJA]),
-        ("o'neill@gov.example", [ListedPerson("O'Neill", address="o'neill@gov.example")]),
+        ("o'neill@gov.example", [ListedPerson("O'Neill", email="o'neill@gov.example")]),
     ],
 )
-def test_e_mail_addresses_are_understood_however_they_are_written(
-    pasted: str, people: list[ListedPerson]
-) -> None:
-    assert read(pasted) == people
+def test_email_addresses_are_parsed_in_common_formats(pasted: str, people: list[ListedPerson]) -> None:
+    assert parse_member_list(pasted) == people
 
 
-def test_headings_and_empty_lines_are_left_out_and_lines_keep_their_numbers() -> None:
-    member_list = PastedList("Name,Stakeholder group,Role\n\nana,government\n\nben,\n")
+def test_headers_and_blank_lines_are_skipped_and_line_numbers_are_kept() -> None:
+    member_list = PastedMemberList("Name,Stakeholder group,Role\n\nana,government\n\nben,\n")
     assert member_list.lines == [(3, "ana,government"), (5, "ben,")]
-    assert member_list.people("ben,") == [ListedPerson("ben")], "a stakeholder group may follow later"
+    assert member_list.parse_line("ben,") == [ListedPerson("ben")], "a stakeholder group may follow later"
 
 
-def test_a_spreadsheet_quotes_commas() -> None:
-    assert read('"Okri, Ben", government') == [ListedPerson("Okri, Ben", "government")]
+def test_quoted_field_can_contain_a_comma() -> None:
+    assert parse_member_list('"Okri, Ben", government') == [ListedPerson("Okri, Ben", "government")]
 
 
 @pytest.mark.parametrize(
@@ -208,29 +211,29 @@ def test_a_spreadsheet_quotes_commas() -> None:
         "kaja@pano.example, civil society, hla@gov.example, government",
     ],
 )
-def test_a_faulty_line_is_refused(line: str) -> None:
+def test_invalid_line_is_rejected(line: str) -> None:
     with pytest.raises(CommandError):
-        read(line)
+        parse_member_list(line)
 
 
 @given(st.text(st.characters(exclude_characters="\r"), max_size=400))
-def test_whatever_is_pasted_gives_lines_or_refusals(pasted: str) -> None:
-    member_list = PastedList(pasted)
+def test_any_text_yields_people_or_command_errors(pasted: str) -> None:
+    member_list = PastedMemberList(pasted)
     for _, line in member_list.lines:
         with suppress(CommandError):
-            assert all(person.who for person in member_list.people(line))
+            assert all(person.name for person in member_list.parse_line(line))
 
 
 # The list of stakeholder groups
 
-GOVERNMENT = StakeholderGroup(1, "Government", "government", closed=False, seats=3)
-CIVIL = StakeholderGroup(2, "Civil society", "civil society", closed=False, seats=0)
-OLD = StakeholderGroup(3, "Press", "press", closed=True, seats=0)
-STANDING = (GOVERNMENT, CIVIL, OLD)
+GOVERNMENT = StakeholderGroup(1, "Government", "government", closed=False, member_count=3)
+CIVIL = StakeholderGroup(2, "Civil society", "civil society", closed=False, member_count=0)
+OLD = StakeholderGroup(3, "Press", "press", closed=True, member_count=0)
+EXISTING_STAKEHOLDERS = (GOVERNMENT, CIVIL, OLD)
 
 
-def plan(*requested: str) -> Plan:
-    return group_rules.plan(STANDING, requested, normalize_name, 20)
+def plan_stakeholder_update(*requested: str) -> StakeholderPlan:
+    return group_rules.plan_stakeholder_changes(EXISTING_STAKEHOLDERS, requested, normalize_name, 20)
 
 
 @pytest.mark.parametrize(
@@ -243,13 +246,13 @@ def plan(*requested: str) -> Plan:
         (("government > GOVERNMENT",), ["GOVERNMENT"], ["Civil society"]),
     ],
 )
-def test_a_new_list_replaces_the_old(
+def test_new_stakeholder_list_replaces_the_old(
     requested: tuple[str, ...], names: list[str], dropped: list[str]
 ) -> None:
-    planned = plan(*requested)
-    assert not planned.faults
-    assert [stakeholder.name for stakeholder in planned.placed] == names
-    assert [stakeholder.name for stakeholder in planned.dropped] == dropped
+    planned = plan_stakeholder_update(*requested)
+    assert not planned.errors
+    assert [stakeholder.name for stakeholder in planned.stakeholders] == names
+    assert [stakeholder.name for stakeholder in planned.removed] == dropped
 
 
 @pytest.mark.parametrize(
@@ -266,14 +269,16 @@ def test_a_new_list_replaces_the_old(
         ("Government > States > Nations",),
     ],
 )
-def test_a_list_that_would_lose_or_confuse_somebody_is_refused(requested: tuple[str, ...]) -> None:
-    assert plan(*requested).faults
+def test_ambiguous_stakeholder_list_or_one_that_orphans_members_is_rejected(
+    requested: tuple[str, ...],
+) -> None:
+    assert plan_stakeholder_update(*requested).errors
 
 
 # Group creation
 
 
-def test_an_address_on_the_web_is_made_from_the_name() -> None:
-    assert address_of("Réseau d’Été: WG 2") == "reseau-d-ete-wg-2"
-    assert is_address(address_of("Harmattan"))
-    assert not any(map(is_address, ("", "a", "inbox", "-tea", "Tea", "x" * 41)))
+def test_slug_is_derived_from_the_group_name() -> None:
+    assert make_page_address("Réseau d’Été: WG 2") == "reseau-d-ete-wg-2"
+    assert is_valid_page_address(make_page_address("Harmattan"))
+    assert not any(map(is_valid_page_address, ("", "a", "inbox", "-tea", "Tea", "x" * 41)))

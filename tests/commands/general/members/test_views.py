@@ -4,95 +4,97 @@ from __future__ import annotations
 
 from bot.models.interactions import Form, Reply
 from bot.models.members import JoinPolicy
-from tests.support.expected_views import as_in_book, written
+from tests.support.expected_views import assert_matches_view, render_notation
 from tests.support.harness import World
-from tests.support.scenarios.new_groups import chartered
+from tests.support.scenarios.new_groups import create_established_group
 
 
-def read(world: World) -> list[str]:
+def render_last_reply(world: World) -> list[str]:
     """Return the last reply in the notation of the expected views."""
-    assert isinstance(world.answer, Reply)
-    return written(world.answer)
+    assert isinstance(world.last_response, Reply)
+    return render_notation(world.last_response)
 
 
-async def test_one_press_joins(world: World) -> None:
-    ana, ben = world.people("Ana", "Ben")
-    await ana.says('/group create "Tea"')
-    assert (await ben.presses("Civil society")).ok
-    as_in_book("welcome", world.answer, group="Tea", seat="civil society")
-    await ben.says("/join")
-    assert read(world) == [
+async def test_one_click_joins_the_group(world: World) -> None:
+    ana, ben = world.get_actors("Ana", "Ben")
+    await ana.send('/group create "Tea"')
+    assert (await ben.click("Civil society")).ok
+    assert_matches_view("welcome", world.last_response, group="Tea", seat="civil society")
+    await ben.send("/join")
+    assert render_last_reply(world) == [
         "You are already a member. You represent: civil society.",
         "[Change stakeholder] [Leave group]",
     ]
-    await ben.presses("Change stakeholder")
-    assert written(world.answer)[:2] == [
+    await ben.click("Change stakeholder")
+    assert render_notation(world.last_response)[:2] == [
         "= Change stakeholder",
         "Stakeholder group: <menu: government; private sector; civil society; technical community>",
     ]
 
 
-async def test_typed_alone_it_asks_for_whom_one_speaks(world: World) -> None:
-    ana, ben = world.people("Ana", "Ben")
-    await ana.says('/group create "Tea"')
-    assert (await ben.says("/join")).ok
-    assert read(world) == [
+async def test_bare_join_command_asks_for_the_stakeholder_group(world: World) -> None:
+    ana, ben = world.get_actors("Ana", "Ben")
+    await ana.send('/group create "Tea"')
+    assert (await ben.send("/join")).ok
+    assert render_last_reply(world) == [
         "Join Tea to vote with one tap.",
         "[[Join as|Government; Private sector; Civil society; Technical community]]",
     ]
-    assert (await ben.presses("Government")).ok
+    assert (await ben.click("Government")).ok
 
 
-async def test_who_was_added_is_greeted_at_the_first_press(world: World) -> None:
-    ana, ben = world.people("Ana", "Ben")
-    await ana.says('/group create "Tea"')
-    await ana.says("/member add @Ben government")
-    await ana.says('/poll open "More tea?"')
-    assert (await ben.presses("Yes", on="P-1")).ok
-    assert read(world)[0] == "**Welcome.** Ana added you to Tea."
-    await ben.presses("No", on="P-1")
-    assert "Welcome" not in read(world)[0]
+async def test_added_member_is_welcomed_on_their_first_click(world: World) -> None:
+    ana, ben = world.get_actors("Ana", "Ben")
+    await ana.send('/group create "Tea"')
+    await ana.send("/member add @Ben government")
+    await ana.send('/poll open "More tea?"')
+    assert (await ben.click("Yes", on="P-1")).ok
+    assert render_last_reply(world)[0] == "**Welcome.** Ana added you to Tea."
+    await ben.click("No", on="P-1")
+    assert "Welcome" not in render_last_reply(world)[0]
 
 
-async def test_a_coordinator_says_who_somebody_is(world: World) -> None:
-    ana = await chartered(world)
-    await ana.says('/member import "Kaja Petersen, government, facilitator"')
-    (kaja,) = world.people("Kaja Petersen")
-    await kaja.says("/join civil society")
-    await ana.says("/member confirm")
-    assert isinstance(world.answer, Reply)
+async def test_approval_view_shows_the_matching_invitation(world: World) -> None:
+    ana = await create_established_group(world)
+    await ana.send('/member import "Kaja Petersen, government, facilitator"')
+    (kaja,) = world.get_actors("Kaja Petersen")
+    await kaja.send("/join civil society")
+    await ana.send("/member confirm")
+    assert isinstance(world.last_response, Reply)
     names = {"who": "Kaja Petersen", "seat": "Civil society", "address": "a@b"}
     numbered = {"**Kaja Petersen wants": "**Kaja Petersen 3 wants", " E-mail: a@b.": ""}
-    as_in_book("let-in", world.answer.blocks[1:], change=numbered, **names)
+    assert_matches_view("let-in", world.last_response.blocks[1:], replacements=numbered, **names)
 
 
-async def test_a_crowd_is_one_line(world: World) -> None:
-    ana = await chartered(world, JoinPolicy.OPEN)
-    for person in world.people(*(f"p{number}" for number in range(6))):
-        await person.says("/join government")
-    await ana.says("/inbox")
-    assert isinstance(world.answer, Reply)
-    as_in_book("crowd", world.answer.blocks[1:3], group="Tea WG", change={"6 people": "5 people"})
+async def test_many_joins_are_summarized_in_one_line(world: World) -> None:
+    ana = await create_established_group(world, JoinPolicy.OPEN)
+    for person in world.get_actors(*(f"p{number}" for number in range(6))):
+        await person.send("/join government")
+    await ana.send("/inbox")
+    assert isinstance(world.last_response, Reply)
+    assert_matches_view(
+        "crowd", world.last_response.blocks[1:3], group="Tea WG", replacements={"6 people": "5 people"}
+    )
 
 
-async def test_who_never_belonged_here_can_be_removed_with_their_votes(world: World) -> None:
-    ana = await chartered(world, JoinPolicy.OPEN)
-    await world.person("hal").says("/join government")
-    await ana.says("/member show @hal")
-    await ana.presses("Remove")
-    assert isinstance(world.answer, Form)
-    as_in_book("remove-window", world.answer, who="hal")
+async def test_removal_form_matches_expected_view(world: World) -> None:
+    ana = await create_established_group(world, JoinPolicy.OPEN)
+    await world.get_actor("hal").send("/join government")
+    await ana.send("/member show @hal")
+    await ana.click("Remove")
+    assert isinstance(world.last_response, Form)
+    assert_matches_view("remove-window", world.last_response, who="hal")
 
 
-async def test_somebody_waits_to_be_let_in(world: World) -> None:
-    ana = await chartered(world)
-    (ben,) = world.people("Ben")
-    await ben.presses("Join")
-    assert (await ben.presses("Government")).ok
-    assert read(world) == ["ana is asked to let you in."]
+async def test_applicant_appears_in_the_coordinators_inbox(world: World) -> None:
+    ana = await create_established_group(world)
+    (ben,) = world.get_actors("Ben")
+    await ben.click("Join")
+    assert (await ben.click("Government")).ok
+    assert render_last_reply(world) == ["ana is asked to let you in."]
     (pending_line,) = [
-        line for line in (await ana.says("/inbox")).text.splitlines() if "wants to join" in line
+        line for line in (await ana.send("/inbox")).text.splitlines() if "wants to join" in line
     ]
     assert pending_line == "Tea WG: Ben wants to join. Government."
-    assert (await ana.presses("Let in")).ok
-    assert read(world) == ["**Let in:** Ben (government)"]
+    assert (await ana.click("Let in")).ok
+    assert render_last_reply(world) == ["**Let in:** Ben (government)"]

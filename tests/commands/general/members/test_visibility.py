@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from bot.errors import ErrorCode
 from tests.support.harness import World
-from tests.support.scenarios.new_groups import tea
+from tests.support.scenarios.new_groups import create_empty_group
 
 
-async def test_whose_seat_is_not_there_is_said(world: World) -> None:
-    ana = await tea(world)
-    zoe = world.person("zoe")
-    assert (await ana.says("/member show @zoe")).why is ErrorCode.NOT_FOUND
-    assert (await zoe.says("/member show @ana")).why is ErrorCode.NOT_ALLOWED
-    await zoe.says("/member join government")
-    await zoe.says("/member leave")
-    assert (await ana.says("/member show @zoe")).why is ErrorCode.NOT_FOUND
+async def test_member_page_is_unavailable_for_and_to_non_members(world: World) -> None:
+    ana = await create_empty_group(world)
+    zoe = world.get_actor("zoe")
+    assert (await ana.send("/member show @zoe")).error_code is ErrorCode.NOT_FOUND
+    assert (await zoe.send("/member show @ana")).error_code is ErrorCode.NOT_ALLOWED
+    await zoe.send("/member join government")
+    await zoe.send("/member leave")
+    assert (await ana.send("/member show @zoe")).error_code is ErrorCode.NOT_FOUND

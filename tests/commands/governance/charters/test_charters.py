@@ -6,84 +6,84 @@ import pytest
 
 from bot.errors import ErrorCode
 from bot.models.interactions import Reply
-from tests.support.harness import Actor, Heard, World, text_of
-from tests.support.scenarios.new_groups import formed
+from tests.support.harness import Actor, InteractionResult, World, format_response
+from tests.support.scenarios.new_groups import activate_group
 from tests.support.scenarios.poll_group import (
     CIVIL,
     GOVERNMENT,
     PRIVATE,
-    at_once,
-    entries,
-    facts,
-    four,
-    in_a_row,
-    seated,
+    create_group_of_four,
+    create_group_with,
+    list_audit_facts,
+    list_audit_kinds,
+    send_batch,
+    send_before_jobs,
 )
 
-TWO_THIRDS = "/group charter propose roberts-two-thirds"
+PROPOSE_TWO_THIRDS = "/group charter propose roberts-two-thirds"
 
 
-async def adopts(actor: Actor, preset: str, overrides: str = "") -> Heard:
+async def adopt_charter(actor: Actor, preset: str, overrides: str = "") -> InteractionResult:
     """Adopt a charter without a vote. Version 1 is always Simple majority, so the first call makes version 2."""
-    response = await actor.says(
+    response = await actor.send(
         f"/group charter propose {preset}" + (f' overrides:"{overrides}"' if overrides else "")
     )
     assert response.ok, response.text
     return response
 
 
-async def test_a_group_begins_with_a_simple_majority(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    shown = (await ben.says("/group charter")).text
+async def test_new_group_uses_simple_majority(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    shown = (await ben.send("/group charter")).text
     assert "More yes than no decides." in shown
     assert "A coordinator can change these rules until the first poll has closed." in shown
-    (created,) = await facts(world, "group.created")
+    (created,) = await list_audit_facts(world, "group.created")
     assert isinstance(created["charter"], dict)
     assert created["charter"]["preset"] == "majority"
-    opened = await ben.says('/poll open "Adopt?" closes:"in 1 hour"')  # Members can open polls.
-    assert "Advisory" not in opened.post()
-    await world.passes(hours=1)
-    assert "Members change these rules by a poll." in (await ana.says("/group charter")).text
+    opened = await ben.send('/poll open "Adopt?" closes:"in 1 hour"')  # Members can open polls.
+    assert "Advisory" not in opened.get_post()
+    await world.advance(hours=1)
+    assert "Members change these rules by a poll." in (await ana.send("/group charter")).text
 
 
-async def test_a_group_reads_what_it_could_use(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    assert "Use these rules" not in (await ben.says("/group charter preset:roberts-two-thirds")).text
-    assert "Use these rules" in (await ana.says("/group charter preset:roberts-two-thirds")).text
-    shown = (await ana.presses("Read all rules")).text
+async def test_previewing_a_preset_changes_nothing(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    assert "Use these rules" not in (await ben.send("/group charter preset:roberts-two-thirds")).text
+    assert "Use these rules" in (await ana.send("/group charter preset:roberts-two-thirds")).text
+    shown = (await ana.click("Read all rules")).text
     assert "Source: Robert's Rules of Order" in shown
     assert (
         "2/3 of the votes for or against (two-thirds vote: at least two thirds, where rights are limited)"
         in shown
     )
-    assert not [kind for kind in await entries(world) if kind.startswith("charter")]
+    assert not [kind for kind in await list_audit_kinds(world) if kind.startswith("charter")]
 
 
-async def test_rules_that_are_not_there_are_answered_with_the_nearest(world: World) -> None:
-    ana, *_ = await four(world)
-    response = await world.person("zoe").says("/group charter preset:w3c")
+async def test_preset_names_are_matched_and_suggested(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    response = await world.get_actor("zoe").send("/group charter preset:w3c")
     assert response.text.startswith("This could mean W3C consensus and W3C vote. Which one?")
-    assert "\nSimple majority. Version 1" in (await ana.says("/group charter version:1")).text
-    assert (await ana.says("/group charter ietf")).text.startswith("IETF rough consensus")
-    assert (await ana.says("/group charter preset:tea-ceremony")).why is ErrorCode.NOT_FOUND
-    assert await ana.wonders("group charter", "preset", "apache") == [
+    assert "\nSimple majority. Version 1" in (await ana.send("/group charter version:1")).text
+    assert (await ana.send("/group charter ietf")).text.startswith("IETF rough consensus")
+    assert (await ana.send("/group charter preset:tea-ceremony")).error_code is ErrorCode.NOT_FOUND
+    assert await ana.autocomplete("group charter", "preset", "apache") == [
         "apache-code-change",
         "apache-lazy-consensus",
         "apache-release",
     ]
 
 
-async def test_the_coordinator_chooses_the_charter_while_the_group_is_forming(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    response = await ben.says(TWO_THIRDS)
-    assert response.why is ErrorCode.NOT_ALLOWED
-    await ana.says("/group charter preset:roberts-two-thirds")
-    adopted = await ana.presses("Use these rules")
+async def test_coordinator_chooses_the_charter_while_the_group_is_forming(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    response = await ben.send(PROPOSE_TWO_THIRDS)
+    assert response.error_code is ErrorCode.NOT_ALLOWED
+    await ana.send("/group charter preset:roberts-two-thirds")
+    adopted = await ana.click("Use these rules")
     assert "your group uses Robert's Rules: two thirds now." in adopted.text
     assert any("New rules: Robert's Rules: two thirds." in post for post in adopted.posts)
-    current = (await ben.says("/group charter")).text
+    current = (await ben.send("/group charter")).text
     assert "Robert's Rules: two thirds. Version 2, since Tue 1 Dec." in current
-    (entry,) = await facts(world, "charter.adopted")
+    (entry,) = await list_audit_facts(world, "charter.adopted")
     assert (entry["version"], entry["preset"]) == (2, "roberts-two-thirds")
     rules = entry["rules"]
     assert isinstance(rules, dict)
@@ -91,30 +91,30 @@ async def test_the_coordinator_chooses_the_charter_while_the_group_is_forming(wo
         "is": ">=2/3 of voting",
         "from": "two-thirds vote: at least two thirds, where rights are limited",
     }
-    assert "fit together" in (await ana.says("/record verify")).text
+    assert "fit together" in (await ana.send("/record verify")).text
 
 
-async def test_a_charter_whose_rules_its_method_cannot_apply_is_not_adopted(world: World) -> None:
-    ana, *_ = await four(world)
-    response = await ana.says('/group charter propose debian-resolution overrides:"most_against=1/4"')
-    assert response.why is ErrorCode.CONFLICT
+async def test_override_that_the_method_does_not_support_is_rejected(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    response = await ana.send('/group charter propose debian-resolution overrides:"most_against=1/4"')
+    assert response.error_code is ErrorCode.CONFLICT
     assert "A poll by ranked has no such rule: “Share that may be against”." in response.text
-    assert "simple majority" in (await ana.says("/group show")).text
+    assert "simple majority" in (await ana.send("/group show")).text
 
 
-async def test_overrides_are_on_the_record_and_in_plain_sight(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(ana, "roberts-two-thirds", "quorum=1/2 | minimum=3 days")
-    (entry,) = await facts(world, "charter.adopted")
+async def test_overrides_are_audited_and_displayed(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "roberts-two-thirds", "quorum=1/2 | minimum=3 days")
+    (entry,) = await list_audit_facts(world, "charter.adopted")
     assert entry["overrides"] == ["quorum=1/2", "minimum=3 days"]
-    await ana.says("/group charter")
-    current = (await ana.presses("Read all rules")).text
+    await ana.send("/group charter")
+    current = (await ana.click("Read all rules")).text
     assert "Chosen by the group: quorum=1/2 | minimum=3 days" in current
     assert "3 days (chosen by the group)" in current
 
 
-async def test_overrides_that_a_rule_forbids_are_refused(world: World) -> None:
-    ana, *_ = await four(world)
+async def test_weakening_or_invalid_overrides_are_rejected(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
     for preset, override, expected in [
         (
             "w3c-consensus",
@@ -131,32 +131,32 @@ async def test_overrides_that_a_rule_forbids_are_refused(world: World) -> None:
         ("roberts-majority", "sugar=2", "There is nothing called so in sugar=2."),
         ("roberts-majority", "nonsense", "Write what is to differ"),
     ]:
-        response = await ana.says(f'/group charter propose {preset} overrides:"{override}"')
-        assert response.why is ErrorCode.MALFORMED, override
+        response = await ana.send(f'/group charter propose {preset} overrides:"{override}"')
+        assert response.error_code is ErrorCode.MALFORMED, override
         assert expected in response.text
-        assert "simple majority" in (await ana.says("/group show")).text
+        assert "simple majority" in (await ana.send("/group show")).text
 
 
 # Effect on polls
 
 
-async def test_polls_take_what_the_charter_gives(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await adopts(
+async def test_polls_take_their_defaults_from_the_charter(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await adopt_charter(
         ana, "roberts-two-thirds", "quorum=1/2 | minimum=10 days | reasons=required | visibility=open"
     )
-    opened = await ana.says('/poll open "Adopt the draft?"')
-    card = opened.post()
+    opened = await ana.send('/poll open "Adopt the draft?"')
+    card = opened.get_post()
     assert "Closes Fri 11 Dec, 09:00 (in 10 days). 0 of 4 voted, 2 needed." in card
     assert "Names are shown at once." in card
-    (entry,) = await facts(world, "poll.opened")
+    (entry,) = await list_audit_facts(world, "poll.opened")
     assert entry["charter"] == {"preset": "roberts-two-thirds", "version": 2}
-    assert (await ben.says('/poll vote P-1 yes reason:"it is ready"')).ok
+    assert (await ben.send('/poll vote P-1 yes reason:"it is ready"')).ok
 
 
-async def test_a_poll_never_loosens_the_charter(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(
+async def test_poll_cannot_loosen_the_charter(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(
         ana, "roberts-two-thirds", "quorum=1/2 | minimum=10 days | reasons=required | visibility=open"
     )
     for parameters, expected in [
@@ -167,98 +167,98 @@ async def test_a_poll_never_loosens_the_charter(world: World) -> None:
         ('options:"a | b" binding:yes', "Your rules decide this by vote (two-thirds vote)"),
         ("kind:policy", "Your rules know no kinds of polls"),
     ]:
-        response = await ana.says(f'/poll open "Adopt?" {parameters}')
-        assert response.why is ErrorCode.MALFORMED, response.text
+        response = await ana.send(f'/poll open "Adopt?" {parameters}')
+        assert response.error_code is ErrorCode.MALFORMED, response.text
         assert expected in " ".join(response.text.split())
-        assert "poll.opened" not in await entries(world)
+        assert "poll.opened" not in await list_audit_kinds(world)
 
 
-async def test_a_poll_may_tighten_the_charter(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(ana, "roberts-two-thirds", "quorum=1/2 | minimum=3 days")
-    opened = await ana.says('/poll open "Adopt?" threshold:3/4 quorum:3/4 closes:"in 3 days"')
+async def test_poll_can_tighten_the_charter(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "roberts-two-thirds", "quorum=1/2 | minimum=3 days")
+    opened = await ana.send('/poll open "Adopt?" threshold:3/4 quorum:3/4 closes:"in 3 days"')
     assert opened.ok, opened.text
-    assert "3 needed" in opened.post()
-    assert "Needed to pass: 3/4" in (await ana.says("/poll show P-1")).text
+    assert "3 needed" in opened.get_post()
+    assert "Needed to pass: 3/4" in (await ana.send("/poll show P-1")).text
 
 
-async def test_advice_may_be_asked_by_another_method(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(ana, "sociocratic-consent")
-    opened = await ana.says('/poll open "Where do we meet?" options:"Geneva | Nairobi"')
+async def test_non_binding_poll_can_use_another_method(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "sociocratic-consent")
+    opened = await ana.send('/poll open "Where do we meet?" options:"Geneva | Nairobi"')
     assert opened.ok, opened.text
-    assert "Advisory" in opened.post()
-    opened = await ana.says('/poll open "Adopt the agreement?"')
-    assert "Passes if nobody objects." in opened.post()
+    assert "Advisory" in opened.get_post()
+    opened = await ana.send('/poll open "Adopt the agreement?"')
+    assert "Passes if nobody objects." in opened.get_post()
 
 
-async def test_where_a_facilitator_determines_no_poll_binds_by_itself(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(ana, "w3c-consensus")
-    response = await ana.says('/poll open "Adopt?" binding:yes')
-    assert response.why is ErrorCode.MALFORMED
+async def test_polls_cannot_be_binding_if_a_facilitator_determines_consensus(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "w3c-consensus")
+    response = await ana.send('/poll open "Adopt?" binding:yes')
+    assert response.error_code is ErrorCode.MALFORMED
     assert "Under your rules polls only advise" in response.text
-    assert (await ana.says('/poll open "Adopt?"')).ok
+    assert (await ana.send('/poll open "Adopt?"')).ok
 
 
-async def test_a_kind_of_poll_has_its_own_times(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(ana, "w3c-consensus")
-    response = await ana.says('/poll open "Recharter?" kind:charter closes:"in 27 days"')
-    assert response.why is ErrorCode.MALFORMED
+async def test_poll_kind_has_its_own_minimum_duration(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "w3c-consensus")
+    response = await ana.send('/poll open "Recharter?" kind:charter closes:"in 27 days"')
+    assert response.error_code is ErrorCode.MALFORMED
     assert "The rules need 28 days. Your poll has 27 days." in " ".join(response.text.split())
-    opened = await ana.says('/poll open "Recharter?" kind:charter')
-    assert "Tue 29 Dec, 09:00" in opened.post()
-    response = await ana.says('/poll open "Recharter?" kind:tea')
+    opened = await ana.send('/poll open "Recharter?" kind:charter')
+    assert "Tue 29 Dec, 09:00" in opened.get_post()
+    response = await ana.send('/poll open "Recharter?" kind:tea')
     assert "Your rules know no kind “tea”. Choose one of charter." in response.text
 
 
-async def test_members_open_polls_where_the_charter_lets_them(world: World) -> None:
-    ana, ben, cleo, _ = await four(world)
-    await adopts(ana, "balanced")
-    assert (await ben.says('/poll open "Adopt?"')).why is ErrorCode.NOT_ALLOWED
-    await adopts(ana, "roberts-majority", "openers=member")
-    assert (await ben.says('/poll open "Adopt?"')).ok
-    await ana.says("/member role @cleo observer")
-    assert (await cleo.says('/poll open "Adopt?"')).why is ErrorCode.NOT_ALLOWED
+async def test_members_can_open_polls_if_the_charter_allows(world: World) -> None:
+    ana, ben, cleo, _ = await create_group_of_four(world)
+    await adopt_charter(ana, "balanced")
+    assert (await ben.send('/poll open "Adopt?"')).error_code is ErrorCode.NOT_ALLOWED
+    await adopt_charter(ana, "roberts-majority", "openers=member")
+    assert (await ben.send('/poll open "Adopt?"')).ok
+    await ana.send("/member role @cleo observer")
+    assert (await cleo.send('/poll open "Adopt?"')).error_code is ErrorCode.NOT_ALLOWED
 
 
-async def test_a_charter_may_leave_polls_to_facilitators(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await adopts(ana, "roberts-majority", "openers=facilitator")
-    assert (await ben.says('/poll open "Adopt?"')).why is ErrorCode.NOT_ALLOWED
-    assert (await ana.says('/poll open "Adopt?"')).ok
+async def test_charter_can_restrict_opening_polls_to_facilitators(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "roberts-majority", "openers=facilitator")
+    assert (await ben.send('/poll open "Adopt?"')).error_code is ErrorCode.NOT_ALLOWED
+    assert (await ana.send('/poll open "Adopt?"')).ok
 
 
-async def test_a_poll_is_not_closed_before_the_charter_lets_it(world: World) -> None:
-    actors = await four(world)
-    await adopts(actors[0], "roberts-majority", "minimum=5 days")
-    await actors[0].says('/poll open "Adopt?"')
+async def test_poll_cannot_close_before_the_minimum_duration(world: World) -> None:
+    actors = await create_group_of_four(world)
+    await adopt_charter(actors[0], "roberts-majority", "minimum=5 days")
+    await actors[0].send('/poll open "Adopt?"')
     for actor in actors:
-        await actor.says("/poll vote P-1 yes")
-    response = await actors[0].says("/poll close P-1")
-    assert response.why is ErrorCode.CONFLICT
+        await actor.send("/poll vote P-1 yes")
+    response = await actors[0].send("/poll close P-1")
+    assert response.error_code is ErrorCode.CONFLICT
     assert "The rules keep this poll open until Sun 6 Dec, 09:00" in " ".join(response.text.split())
-    await world.passes(days=5)
-    assert (await actors[0].says("/poll close P-1")).ok
+    await world.advance(days=5)
+    assert (await actors[0].send("/poll close P-1")).ok
 
 
-async def test_a_charter_for_several_stakeholder_groups_needs_them(world: World) -> None:
-    ana, *_ = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
-    response = await ana.says("/group charter propose igf-nri")
-    assert response.why is ErrorCode.CONFLICT
+async def test_multistakeholder_charter_requires_enough_stakeholder_groups(world: World) -> None:
+    ana, *_ = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
+    response = await ana.send("/group charter propose igf-nri")
+    assert response.error_code is ErrorCode.CONFLICT
     assert "need members from 3 stakeholder groups" in " ".join(response.text.split())
-    await world.person("dan").says(f'/member join "{CIVIL}"')
-    await adopts(ana, "igf-nri")
-    await world.person("dan").says("/member leave")
-    response = await ana.says('/poll open "Adopt?"')
-    assert response.why is ErrorCode.CONFLICT
+    await world.get_actor("dan").send(f'/member join "{CIVIL}"')
+    await adopt_charter(ana, "igf-nri")
+    await world.get_actor("dan").send("/member leave")
+    response = await ana.send('/poll open "Adopt?"')
+    assert response.error_code is ErrorCode.CONFLICT
     assert "You have 2." in " ".join(response.text.split())
 
 
 # Each row has a charter, the ballots of Ana, Ben, Cleo and Dan that pass it, and the voter and replacement
 # ballot that make it fail. Ana and Ben represent government, Cleo the private sector and Dan civil society.
-DECISIVE = [
+DECISIVE_BALLOTS = [
     ("roberts-majority", ("yes", "yes", "no", "abstain"), "ben", "no"),
     ("roberts-two-thirds", ("yes", "yes", "no", ""), "ben", "abstain"),
     ("gnso-council", ("yes", "yes", "yes", "yes"), "dan", "abstain"),
@@ -282,15 +282,17 @@ DECISIVE = [
 ]  # fmt: skip
 
 
-@pytest.mark.parametrize("charters", [DECISIVE[:10], DECISIVE[10:]], ids=["first ten", "others"])
-async def test_each_charter_passes_and_fails_by_one_ballot(
+@pytest.mark.parametrize(
+    "charters", [DECISIVE_BALLOTS[:10], DECISIVE_BALLOTS[10:]], ids=["first ten", "others"]
+)
+async def test_one_ballot_changes_the_outcome_under_each_charter(
     world: World, charters: list[tuple[str, tuple[str, ...], str, str]]
 ) -> None:
     """All polls are open together, because the coordinator can switch charters only until the first closes."""
-    actors = await four(world)
+    actors = await create_group_of_four(world)
     number = 0
     for preset, ballots, voter, replacement in charters:
-        await adopts(actors[0], preset)
+        await adopt_charter(actors[0], preset)
         lines = []
         for changed in (False, True):
             number += 1
@@ -299,26 +301,26 @@ async def test_each_charter_passes_and_fails_by_one_ballot(
                 choice = replacement if changed and actor.name == voter else ballot
                 if choice:
                     lines.append((actor, f"/poll vote P-{number} {choice}"))
-        await in_a_row(world, lines)
-    await world.passes(days=30)
+        await send_batch(world, lines)
+    await world.advance(days=30)
     for number, (preset, *_) in enumerate(charters):
-        passes, fails = [(await actors[0].says(f"/poll show P-{2 * number + n}")).text for n in (1, 2)]
+        passes, fails = [(await actors[0].send(f"/poll show P-{2 * number + n}")).text for n in (1, 2)]
         assert "\n✓ Passed." in passes or "declares the outcome" in passes, (preset, passes)
         assert "\n✓ Passed." not in fails, (preset, fails)
 
 
-async def test_unranked_options_are_last_and_one_ranking_decides(world: World) -> None:
+async def test_debian_charter_ranks_omitted_options_last_and_one_ballot_decides(world: World) -> None:
     names = ("ana", "ben", "cleo", "dan", "eva", "fay")
-    actors = await seated(world, **dict.fromkeys(names, GOVERNMENT))
-    await adopts(actors[0], "debian-resolution")
+    actors = await create_group_with(world, **dict.fromkeys(names, GOVERNMENT))
+    await adopt_charter(actors[0], "debian-resolution")
     for number, last in ((1, "1 > 2"), (2, "2 > 1")):
-        opened = await actors[0].says(f'/poll open "Resolve {number}?" options:"Adopt | None of the above"')
-        assert "Tue 15 Dec" in opened.post()
+        opened = await actors[0].send(f'/poll open "Resolve {number}?" options:"Adopt | None of the above"')
+        assert "Tue 15 Dec" in opened.get_post()
         for actor, ballot in zip(actors, ("1", "1 > 2", "1 > 2", "2", "2 > 1", last), strict=True):
-            cast = await actor.says(f'/poll vote P-{number} "{ballot}"')
+            cast = await actor.send(f'/poll vote P-{number} "{ballot}"')
             assert cast.ok, cast.text
-    await world.passes(days=14)
-    passes, fails = [(await actors[0].says(f"/poll show P-{number}")).text for number in (1, 2)]
+    await world.advance(days=14)
+    passes, fails = [(await actors[0].send(f"/poll show P-{number}")).text for number in (1, 2)]
     assert "\n✓ Adopt." in passes, passes
     assert "\n✓ Adopt." not in fails, fails
 
@@ -326,150 +328,150 @@ async def test_unranked_options_are_last_and_one_ranking_decides(world: World) -
 # Changing the charter
 
 
-async def test_once_a_poll_has_closed_a_coordinator_only_proposes(world: World) -> None:
-    ana, ben, cleo, dan = await four(world)
-    await adopts(ana, "roberts-two-thirds")
-    await formed(world)
-    await ana.says("/group charter preset:roberts-majority")
-    assert "Members vote on this for 7 days." in (await ana.presses("Use these rules")).text
-    proposed = await ana.presses("Ask the group")
+async def test_charter_change_needs_a_vote_after_the_first_poll(world: World) -> None:
+    ana, ben, cleo, dan = await create_group_of_four(world)
+    await adopt_charter(ana, "roberts-two-thirds")
+    await activate_group(world)
+    await ana.send("/group charter preset:roberts-majority")
+    assert "Members vote on this for 7 days." in (await ana.click("Use these rules")).text
+    proposed = await ana.click("Ask the group")
     assert "P-1 decides about Robert's Rules: majority." in proposed.text
-    assert "Shall we use these rules: Robert's Rules: majority?" in proposed.post()
-    assert "two thirds" in (await ana.says("/group charter")).text
-    response = await ana.says("/group charter propose sociocratic-consent")
-    assert response.why is ErrorCode.CONFLICT
+    assert "Shall we use these rules: Robert's Rules: majority?" in proposed.get_post()
+    assert "two thirds" in (await ana.send("/group charter")).text
+    response = await ana.send("/group charter propose sociocratic-consent")
+    assert response.error_code is ErrorCode.CONFLICT
     assert "P-1 decides about other rules." in response.text
     for actor in (ana, ben, cleo):
-        await actor.says("/poll vote P-1 yes")
-    await dan.says("/poll vote P-1 no")
-    closed = await world.passes(days=7)
-    new_posts = (post.text for post in closed.step.posts if not post.edited and post.channel == "#main")
+        await actor.send("/poll vote P-1 yes")
+    await dan.send("/poll vote P-1 no")
+    closed = await world.advance(days=7)
+    new_posts = (post.text for post in closed.step.posts if not post.is_edited and post.channel == "#main")
     (announcement,) = (text for text in new_posts if "Robert" in text)
     assert "Passed: Shall we use these rules: Robert's Rules: majority?" in announcement
-    assert "Version 3, since Tue 8 Dec." in (await ana.says("/group charter")).text
-    assert "Version 2, since Tue 1 Dec." in (await ana.says("/group charter version:2")).text
-    assert await entries(world, "P-1") == [
+    assert "Version 3, since Tue 8 Dec." in (await ana.send("/group charter")).text
+    assert "Version 2, since Tue 1 Dec." in (await ana.send("/group charter version:2")).text
+    assert await list_audit_kinds(world, "P-1") == [
         "poll.opened",
         "charter.proposed",
         *["ballot.cast"] * 4,
         "poll.closed",
     ]
-    assert [entry.get("poll") for entry in await facts(world, "charter.adopted")] == [None, "P-1"]
-    assert "fit together" in (await ana.says("/record verify")).text
+    assert [entry.get("poll") for entry in await list_audit_facts(world, "charter.adopted")] == [None, "P-1"]
+    assert "fit together" in (await ana.send("/record verify")).text
 
 
-async def test_a_charter_that_one_ballot_too_few_want_is_not_adopted(world: World) -> None:
-    ana, ben, cleo, dan = await four(world)
-    await adopts(ana, "roberts-two-thirds")
-    await formed(world)
-    await ana.says("/group charter propose roberts-majority")
+async def test_proposal_one_ballot_short_is_not_adopted(world: World) -> None:
+    ana, ben, cleo, dan = await create_group_of_four(world)
+    await adopt_charter(ana, "roberts-two-thirds")
+    await activate_group(world)
+    await ana.send("/group charter propose roberts-majority")
     for actor in (ana, ben):
-        await actor.says("/poll vote P-1 yes")
+        await actor.send("/poll vote P-1 yes")
     for actor in (cleo, dan):
-        await actor.says("/poll vote P-1 no")
-    await world.passes(days=7)
-    assert "two thirds" in (await ana.says("/group charter")).text
-    assert (await facts(world, "charter.rejected")) == [
+        await actor.send("/poll vote P-1 no")
+    await world.advance(days=7)
+    assert "two thirds" in (await ana.send("/group charter")).text
+    assert (await list_audit_facts(world, "charter.rejected")) == [
         {"poll": "P-1", "preset": "roberts-majority", "cause": "failed"}
     ]
-    assert (await ana.says("/group charter propose sociocratic-consent")).ok
+    assert (await ana.send("/group charter propose sociocratic-consent")).ok
 
 
-async def test_a_proposal_that_is_withdrawn_changes_nothing(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(ana, "roberts-two-thirds")
-    await formed(world)
-    await ana.says("/group charter propose roberts-majority")
-    assert (await ana.says('/poll withdraw P-1 "not yet"')).ok
-    assert (await facts(world, "charter.rejected"))[0]["cause"] == "withdrawn"
-    assert (await ana.says("/group charter propose roberts-majority")).ok
-    assert "two thirds" in (await ana.says("/group charter")).text
+async def test_canceled_proposal_changes_nothing(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "roberts-two-thirds")
+    await activate_group(world)
+    await ana.send("/group charter propose roberts-majority")
+    assert (await ana.send('/poll withdraw P-1 "not yet"')).ok
+    assert (await list_audit_facts(world, "charter.rejected"))[0]["cause"] == "withdrawn"
+    assert (await ana.send("/group charter propose roberts-majority")).ok
+    assert "two thirds" in (await ana.send("/group charter")).text
 
 
-async def test_the_charter_in_force_is_not_proposed_again(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(ana, "roberts-majority")
-    response = await ana.says("/group charter propose roberts-majority")
-    assert response.why is ErrorCode.CONFLICT
+async def test_current_charter_cannot_be_proposed(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "roberts-majority")
+    response = await ana.send("/group charter propose roberts-majority")
+    assert response.error_code is ErrorCode.CONFLICT
     assert "uses these rules already" in response.text
 
 
-async def test_a_charter_whose_polls_only_inform_is_changed_by_consent(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await adopts(ana, "ietf-rough-consensus")
-    await formed(world)
-    proposed = await ana.says("/group charter propose roberts-majority")
-    assert "Passes if nobody objects." in proposed.post()
-    assert "If it passes, it is done at once." in proposed.post()
-    assert "Tue 15 Dec" in proposed.post()
+async def test_charter_with_only_non_binding_polls_is_changed_by_consent(world: World) -> None:
+    ana, ben, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "ietf-rough-consensus")
+    await activate_group(world)
+    proposed = await ana.send("/group charter propose roberts-majority")
+    assert "Passes if nobody objects." in proposed.get_post()
+    assert "If it passes, it is done at once." in proposed.get_post()
+    assert "Tue 15 Dec" in proposed.get_post()
     for actor in (ana, ben):  # Half of the group.
-        await actor.says("/poll vote P-1 agree")
-    await world.passes(days=14)
-    assert "Version 3" in (await ana.says("/group charter")).text
+        await actor.send("/poll vote P-1 agree")
+    await world.advance(days=14)
+    assert "Version 3" in (await ana.send("/group charter")).text
 
 
-async def test_a_review_of_a_charter_takes_the_time_that_the_charter_gives_it(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(ana, "w3c-consensus")
-    await formed(world)
-    proposed = await ana.says("/group charter propose roberts-majority")
-    assert "Tue 29 Dec, 09:00" in proposed.post()
-    assert "If it passes, it is done at once." in proposed.post()
+async def test_charter_review_uses_the_duration_set_by_the_charter(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "w3c-consensus")
+    await activate_group(world)
+    proposed = await ana.send("/group charter propose roberts-majority")
+    assert "Tue 29 Dec, 09:00" in proposed.get_post()
+    assert "If it passes, it is done at once." in proposed.get_post()
 
 
-async def test_a_new_charter_never_reaches_an_open_poll(world: World) -> None:
-    ana, ben, cleo, dan = await four(world)
-    await adopts(ana, "roberts-majority")
-    await formed(world)
-    await ana.says('/poll open "Adopt?" closes:"in 20 days"')
-    await ana.says("/group charter propose roberts-two-thirds")
+async def test_new_charter_does_not_affect_open_polls(world: World) -> None:
+    ana, ben, cleo, dan = await create_group_of_four(world)
+    await adopt_charter(ana, "roberts-majority")
+    await activate_group(world)
+    await ana.send('/poll open "Adopt?" closes:"in 20 days"')
+    await ana.send("/group charter propose roberts-two-thirds")
     for actor in (ana, ben):
-        await actor.says("/poll vote P-2 yes")
-        await actor.says("/poll vote P-1 yes")
-    await cleo.says("/poll vote P-1 no")
-    await dan.says("/poll vote P-1 abstain")
-    await world.passes(days=7)
-    assert "Version 3" in (await ana.says("/group charter")).text
-    shown = (await ana.says("/poll show P-1")).text
+        await actor.send("/poll vote P-2 yes")
+        await actor.send("/poll vote P-1 yes")
+    await cleo.send("/poll vote P-1 no")
+    await dan.send("/poll vote P-1 abstain")
+    await world.advance(days=7)
+    assert "Version 3" in (await ana.send("/group charter")).text
+    shown = (await ana.send("/poll show P-1")).text
     assert "More yes than no." in shown
     assert "Rules: version 2." in shown
-    await world.restarts()
-    await world.passes(days=13)
-    minutes = (await ana.says("/poll show P-1")).text
+    await world.restart()
+    await world.advance(days=13)
+    minutes = (await ana.send("/poll show P-1")).text
     assert "\n✓ Passed." in minutes
     assert "version 2" in minutes
 
 
-async def test_a_planned_poll_opens_under_the_charter_of_that_moment(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll open "Short?" opens:"in 2 days" closes:"in 5 days"')
-    await ana.says('/poll open "Long?" opens:"in 2 days" closes:"in 15 days" threshold:2/3')
-    await ana.says('/poll open "Loose?" opens:"in 2 days" closes:"in 15 days" threshold:1/2')
-    await adopts(ana, "roberts-two-thirds", "minimum=7 days")
-    await world.passes(days=2)
-    short, long, loose = [(await ana.says(f"/poll show P-{number}")).text for number in (1, 2, 3)]
+async def test_scheduled_poll_uses_the_charter_in_force_at_opening(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll open "Short?" opens:"in 2 days" closes:"in 5 days"')
+    await ana.send('/poll open "Long?" opens:"in 2 days" closes:"in 15 days" threshold:2/3')
+    await ana.send('/poll open "Loose?" opens:"in 2 days" closes:"in 15 days" threshold:1/2')
+    await adopt_charter(ana, "roberts-two-thirds", "minimum=7 days")
+    await world.advance(days=2)
+    short, long, loose = [(await ana.send(f"/poll show P-{number}")).text for number in (1, 2, 3)]
     assert "Cancelled." in short
     assert "Cancelled." in loose
     assert "Rules: version 2." in long
 
 
-async def test_two_proposals_at_once_do_not_both_open(world: World) -> None:
-    ana, *_ = await four(world)
-    await adopts(ana, "roberts-majority")
-    await formed(world)
-    request = ana.request(TWO_THIRDS, id="the same")
-    first, second = await world.sends(request), await world.sends(request)
-    assert text_of(first) == text_of(second)
-    response = await at_once(world, world.now, ana, "/group charter propose gac-general-agreement")
-    assert "P-1 decides about other rules." in text_of(response)
+async def test_only_one_charter_proposal_can_be_open(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await adopt_charter(ana, "roberts-majority")
+    await activate_group(world)
+    request = ana.make_request(PROPOSE_TWO_THIRDS, id="the same")
+    first, second = await world.dispatch(request), await world.dispatch(request)
+    assert format_response(first) == format_response(second)
+    response = await send_before_jobs(world, world.now, ana, "/group charter propose gac-general-agreement")
+    assert "P-1 decides about other rules." in format_response(response)
 
 
-async def test_a_poll_about_rules_shows_them_and_how_it_ended(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll "Adopt?"')
-    await world.passes(days=7)
-    await ana.says("/group charter propose consent")
-    await ana.says("/poll P-2")
-    assert (await ana.presses("Read these rules")).text.startswith("Consent")
-    await world.passes(days=7)
-    assert "No result. Nobody voted." in text_of(Reply(world.card("P-2").blocks))
+async def test_charter_poll_links_to_the_rules_and_shows_its_outcome(world: World) -> None:
+    ana, *_ = await create_group_of_four(world)
+    await ana.send('/poll "Adopt?"')
+    await world.advance(days=7)
+    await ana.send("/group charter propose consent")
+    await ana.send("/poll P-2")
+    assert (await ana.click("Read these rules")).text.startswith("Consent")
+    await world.advance(days=7)
+    assert "No result. Nobody voted." in format_response(Reply(world.get_message("P-2").blocks))

@@ -12,73 +12,78 @@ import pytest
 
 from bot.errors import CommandError
 from bot.models.charter_values import AbstentionPolicy, AppealStage, NonResponsePolicy
-from bot.models.charters import OVERRIDE, Charter, InvalidCharterError, PollPolicy, read
+from bot.models.charters import OVERRIDE_SOURCE, Charter, InvalidCharterError, PollPolicy, parse_charter
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.governance.charters.lookup import FOLDER, load, presets
-from commands.governance.charters.rules import Override, overridden, read_overrides
+from commands.governance.charters.lookup import PRESETS_DIR, load_preset, load_presets
+from commands.governance.charters.rules import CharterOverride, apply_overrides, parse_overrides
 from commands.polls.api.opening import group_rules
 
-NAMES = (
+PRESET_NAMES = (
     "ietf-rough-consensus", "gnso-working-group", "gnso-council", "w3c-consensus", "w3c-vote", "ripe-pdp",
     "apache-lazy-consensus", "apache-release", "apache-code-change", "rust-fcp", "debian-resolution",
     "sociocratic-consent", "gradients-of-agreement", "fist-to-five", "iso-ballot", "alac-no-objection",
     "gac-general-agreement", "roberts-majority", "roberts-two-thirds", "igf-nri", "majority", "consent", "balanced",
     "itu-conference", "itu-t-approval", "un-general-assembly", "wipo-general-assembly",
 )  # fmt: skip
-LOOSER, FIXED, SHORT = "asks for less than these rules", "These rules fix", "shorter than a poll may be"
+LOOSER, FIXED, TOO_SHORT = "asks for less than these rules", "These rules fix", "shorter than a poll may be"
 UNKNOWN, UNREADABLE = "There is nothing called so", "I cannot read"
-each_preset = pytest.mark.parametrize("name", NAMES)
+each_preset = pytest.mark.parametrize("name", PRESET_NAMES)
 
 
-def tightened(preset: str, typed: str) -> Charter:
-    return overridden(presets()[preset], read_overrides(typed), group_rules.canonical, group_rules.loosened)
+def apply_overrides_to_preset(preset: str, text: str) -> Charter:
+    return apply_overrides(
+        load_presets()[preset],
+        parse_overrides(text),
+        group_rules.normalize_rules,
+        group_rules.list_loosened_rules,
+    )
 
 
-def faults(preset: str, typed: str) -> list[str]:
+def list_override_errors(preset: str, text: str) -> list[str]:
     """Return the error messages for overrides that the preset rejects."""
     with pytest.raises(CommandError) as raised:
-        tightened(preset, typed)
-    return [format_text(error.text, UserLocale(), PlainMarkup()) for error in raised.value.faults]
+        apply_overrides_to_preset(preset, text)
+    return [format_text(error.text, UserLocale(), PlainMarkup()) for error in raised.value.field_errors]
 
 
 # Presets
 
 
-def test_there_are_these_and_no_others() -> None:
-    assert sorted(presets()) == sorted(NAMES)
-    assert list(presets())[:3] == ["majority", "consent", "balanced"]
+def test_preset_names_and_order() -> None:
+    assert sorted(load_presets()) == sorted(PRESET_NAMES)
+    assert list(load_presets())[:3] == ["majority", "consent", "balanced"]
 
 
 @each_preset
-def test_what_is_written_is_read_again_exactly(name: str) -> None:
-    assert Charter.from_json(presets()[name].to_json()) == presets()[name]
+def test_preset_round_trips_through_json(name: str) -> None:
+    assert Charter.from_json(load_presets()[name].to_json()) == load_presets()[name]
 
 
 @each_preset
-def test_every_term_has_its_source(name: str) -> None:
-    charter = presets()[name]
+def test_every_rule_has_a_source(name: str) -> None:
+    charter = load_presets()[name]
     for kind in ("", *charter.kinds):
-        terms = charter.kinds[kind] if kind else charter.terms
-        assert all(charter.source(term, kind) for term in terms.given())
+        terms = charter.kinds[kind] if kind else charter.policy
+        assert all(charter.get_source(term, kind) for term in terms.get_specified())
 
 
 @each_preset
-def test_thresholds_are_written_canonically(name: str) -> None:
-    charter = presets()[name]
-    for terms in (charter.terms, *charter.kinds.values()):
+def test_thresholds_are_in_canonical_form(name: str) -> None:
+    charter = load_presets()[name]
+    for terms in (charter.policy, *charter.kinds.values()):
         for term in ("threshold", "group_threshold"):
             if threshold := getattr(terms, term):
-                assert group_rules.canonical({"method": "vote", term: threshold})[term] == threshold
+                assert group_rules.normalize_rules({"method": "vote", term: threshold})[term] == threshold
 
 
 @each_preset
-def test_a_vote_says_of_silence_and_abstention_what_its_threshold_makes_of_them(name: str) -> None:
-    charter = presets()[name]
-    if charter.terms.methods[0] == "vote" and charter.terms.threshold:
-        base = charter.terms.threshold.partition(" of ")[2]
-        assert (charter.terms.silence is NonResponsePolicy.AGAINST) == (base == "roll")
-        assert (charter.terms.abstention is AbstentionPolicy.AGAINST) == (base in ("roll", "cast"))
+def test_silence_and_abstention_policies_match_the_threshold_base(name: str) -> None:
+    charter = load_presets()[name]
+    if charter.policy.methods[0] == "vote" and charter.policy.threshold:
+        base = charter.policy.threshold.partition(" of ")[2]
+        assert (charter.policy.silence is NonResponsePolicy.AGAINST) == (base == "roll")
+        assert (charter.policy.abstention is AbstentionPolicy.AGAINST) == (base in ("roll", "cast"))
 
 
 @pytest.mark.parametrize(
@@ -105,20 +110,23 @@ def test_a_vote_says_of_silence_and_abstention_what_its_threshold_makes_of_them(
         ("balanced", "", "groups", 3),
     ],
 )
-def test_the_numbers_of_the_field(preset: str, kind: str, term: str, value: Any) -> None:
-    assert getattr(presets()[preset].of(kind), term) == value
+def test_presets_match_the_published_rules(preset: str, kind: str, term: str, value: Any) -> None:
+    assert getattr(load_presets()[preset].get_policy(kind), term) == value
 
 
-def test_a_kind_with_a_method_of_its_own_is_counted_by_its_own_rules() -> None:
-    council = presets()["gnso-council"]
-    assert council.of("start-pdp").ruled("houses") == {"method": "houses", "houses": ">1/3 each | >2/3 one"}
-    assert council.of("start-pdp").visibility == "open"
-    assert council.of("").ruled("vote")["group_threshold"] == ">1/2 of roll"
+def test_poll_kind_with_its_own_method_uses_its_own_rules() -> None:
+    council = load_presets()["gnso-council"]
+    assert council.get_policy("start-pdp").to_rule_values("houses") == {
+        "method": "houses",
+        "houses": ">1/3 each | >2/3 one",
+    }
+    assert council.get_policy("start-pdp").visibility == "open"
+    assert council.get_policy("").to_rule_values("vote")["group_threshold"] == ">1/2 of roll"
 
 
 # Invalid files
 
-GOOD: Mapping[str, Any] = {
+VALID_CHARTER: Mapping[str, Any] = {
     "preset": "tea",
     "title": "Tea",
     "document": "How we drink tea",
@@ -148,77 +156,85 @@ GOOD: Mapping[str, Any] = {
         ("notes", [{"text": "Warm the pot."}], "notes"),
     ],
 )
-def test_a_fault_names_the_file_and_the_key(key: str, value: Any, expected_key: str) -> None:
+def test_error_names_the_file_and_the_key(key: str, value: Any, expected_key: str) -> None:
     with pytest.raises(InvalidCharterError) as raised:
-        read({**GOOD, key: value}, "tea.toml")
+        parse_charter({**VALID_CHARTER, key: value}, "tea.toml")
     assert (raised.value.file, raised.value.key) == ("tea.toml", expected_key)
 
 
 @pytest.mark.parametrize("missing", ["title", "methods", "silence", "abstention"])
-def test_what_is_missing_is_named(missing: str) -> None:
+def test_error_names_a_missing_key(missing: str) -> None:
     with pytest.raises(InvalidCharterError, match=missing):
-        read({name: value for name, value in GOOD.items() if name != missing}, "tea.toml")
+        parse_charter({name: value for name, value in VALID_CHARTER.items() if name != missing}, "tea.toml")
 
 
-def test_a_ladder_says_who_rules_with_what_support_and_within_what_time() -> None:
+def test_appeal_stages_are_parsed_with_support_and_deadline() -> None:
     stages = [
         "the chair",
         "the liaison with 3 people",
         "the Council within 14 days",
         "all with 5 people within 1 days",
     ]
-    charter = read({**GOOD, "ladder": {"is": stages, "from": "section 4"}}, "tea.toml")
-    assert charter.terms.ladder == (
+    charter = parse_charter({**VALID_CHARTER, "ladder": {"is": stages, "from": "section 4"}}, "tea.toml")
+    assert charter.policy.ladder == (
         AppealStage("the chair"),
-        AppealStage("the liaison", support=3),
+        AppealStage("the liaison", min_supporters=3),
         AppealStage("the Council", timedelta(days=14)),
         AppealStage("all", timedelta(days=1), 5),
     )
     assert charter.to_json()["ladder"]["is"] == stages
     with pytest.raises(InvalidCharterError, match="ladder"):
-        read({**GOOD, "ladder": {"is": ["the chair within a while"], "from": "section 4"}}, "tea.toml")
+        parse_charter(
+            {**VALID_CHARTER, "ladder": {"is": ["the chair within a while"], "from": "section 4"}}, "tea.toml"
+        )
 
 
-def test_a_file_that_contradicts_itself_is_refused() -> None:
+def test_default_duration_below_the_minimum_is_rejected() -> None:
     usual = {"is": "3 days", "from": "section 3"}
     with pytest.raises(InvalidCharterError, match="usual: is shorter"):
-        read({**GOOD, "minimum": {"is": "7 days", "from": "section 3"}, "usual": usual}, "tea.toml")
+        parse_charter(
+            {**VALID_CHARTER, "minimum": {"is": "7 days", "from": "section 3"}, "usual": usual}, "tea.toml"
+        )
 
 
-def test_a_file_that_is_no_toml_is_named(tmp_path: Path) -> None:
+def test_invalid_toml_error_names_the_file(tmp_path: Path) -> None:
     file = tmp_path / "tea.toml"
     file.write_text("title = Tea", encoding="utf-8")
     with pytest.raises(InvalidCharterError, match=r"tea\.toml"):
-        load(file)
+        load_preset(file)
 
 
-def test_the_files_are_small() -> None:
-    assert all(len(file.read_text(encoding="utf-8").splitlines()) < 100 for file in FOLDER.glob("*.toml"))
+def test_preset_files_have_fewer_than_a_hundred_lines() -> None:
+    assert all(
+        len(file.read_text(encoding="utf-8").splitlines()) < 100 for file in PRESETS_DIR.glob("*.toml")
+    )
 
 
-def test_kinds_say_only_what_differs() -> None:
-    charter = presets()["ietf-rough-consensus"]
-    last_call = charter.of("last-call")
+def test_poll_kinds_inherit_unspecified_rules() -> None:
+    charter = load_presets()["ietf-rough-consensus"]
+    last_call = charter.get_policy("last-call")
     assert last_call.minimum == timedelta(days=14)
-    assert last_call.designations == charter.terms.designations
-    assert PollPolicy().given() == {}
+    assert last_call.designations == charter.policy.designations
+    assert PollPolicy().get_specified() == {}
 
 
 # Overrides
 
 
-def test_overrides_are_read_as_people_type_them() -> None:
-    assert read_overrides("minimum=10 days | Policy.Minimum = 21 days") == (
-        Override("minimum", "10 days"),
-        Override("policy.minimum", "21 days"),
+def test_overrides_are_parsed_leniently() -> None:
+    assert parse_overrides("minimum=10 days | Policy.Minimum = 21 days") == (
+        CharterOverride("minimum", "10 days"),
+        CharterOverride("policy.minimum", "21 days"),
     )
-    assert read_overrides("houses=2/3 each | 3/4 and 1/2") == (Override("houses", "2/3 each | 3/4 and 1/2"),)
+    assert parse_overrides("houses=2/3 each | 3/4 and 1/2") == (
+        CharterOverride("houses", "2/3 each | 3/4 and 1/2"),
+    )
 
 
 @pytest.mark.parametrize("text", ["", "minimum", "minimum=", "=7 days", "min imum=3 days", "| a=1"])
-def test_what_is_no_override_is_refused(text: str) -> None:
+def test_malformed_override_is_rejected(text: str) -> None:
     with pytest.raises(ValueError):
-        read_overrides(text)
+        parse_overrides(text)
 
 
 @pytest.mark.parametrize(
@@ -241,51 +257,54 @@ def test_what_is_no_override_is_refused(text: str) -> None:
         ("roberts-majority", "minimum=soon", UNREADABLE),
         ("roberts-majority", "quorum=3/2", UNREADABLE),
         ("roberts-majority", "threshold=most", UNREADABLE),
-        ("alac-no-objection", "usual=6 days", SHORT),
+        ("alac-no-objection", "usual=6 days", TOO_SHORT),
     ],
 )
-def test_an_override_never_asks_for_less(preset: str, text: str, expected: str) -> None:
-    [message] = faults(preset, text)
+def test_weakening_or_invalid_override_is_rejected(preset: str, text: str, expected: str) -> None:
+    [message] = list_override_errors(preset, text)
     assert expected in message
 
 
-def test_all_faults_are_told_together() -> None:
-    unknown, twice, unreadable = faults("roberts-majority", "sugar=2 | quorum=1/2 | quorum=2")
+def test_all_override_errors_are_reported_together() -> None:
+    unknown, twice, unreadable = list_override_errors("roberts-majority", "sugar=2 | quorum=1/2 | quorum=2")
     assert UNKNOWN in unknown
     assert "quorum=1/2 is said twice" in twice
     assert UNREADABLE in unreadable
 
 
-def test_what_is_stricter_is_taken_and_bears_its_source() -> None:
-    charter = tightened("roberts-two-thirds", "threshold=3/4 | minimum=10 days | quorum=50%")
-    assert charter.terms.threshold == ">=3/4 of voting"
-    assert (charter.terms.minimum, charter.terms.quorum) == (timedelta(days=10), Fraction(1, 2))
-    assert charter.source("minimum") == charter.source("threshold") == OVERRIDE
+def test_stricter_override_is_applied_and_recorded_as_its_source() -> None:
+    charter = apply_overrides_to_preset("roberts-two-thirds", "threshold=3/4 | minimum=10 days | quorum=50%")
+    assert charter.policy.threshold == ">=3/4 of voting"
+    assert (charter.policy.minimum, charter.policy.quorum) == (timedelta(days=10), Fraction(1, 2))
+    assert charter.get_source("minimum") == charter.get_source("threshold") == OVERRIDE_SOURCE
     assert Charter.from_json(charter.to_json()) == charter
 
 
-def test_a_longer_minimum_makes_the_usual_time_longer() -> None:
-    charter = tightened("alac-no-objection", "minimum=21 days")
-    assert charter.terms.usual == timedelta(days=21)
+def test_longer_minimum_raises_the_default_duration() -> None:
+    charter = apply_overrides_to_preset("alac-no-objection", "minimum=21 days")
+    assert charter.policy.usual == timedelta(days=21)
 
 
-def test_a_wider_base_changes_what_silence_means() -> None:
-    charter = tightened("roberts-two-thirds", "threshold=2/3 of roll")
-    assert (charter.terms.silence, charter.terms.abstention) == (
+def test_threshold_of_the_roll_counts_silence_as_against() -> None:
+    charter = apply_overrides_to_preset("roberts-two-thirds", "threshold=2/3 of roll")
+    assert (charter.policy.silence, charter.policy.abstention) == (
         NonResponsePolicy.AGAINST,
         AbstentionPolicy.AGAINST,
     )
-    assert charter.source("silence") == OVERRIDE
-    assert tightened("roberts-two-thirds", "threshold=3/4").terms.silence is NonResponsePolicy.NOTHING
+    assert charter.get_source("silence") == OVERRIDE_SOURCE
+    assert (
+        apply_overrides_to_preset("roberts-two-thirds", "threshold=3/4").policy.silence
+        is NonResponsePolicy.NOTHING
+    )
 
 
-def test_a_group_says_how_much_support_an_appeal_needs() -> None:
+def test_override_can_set_the_support_needed_for_an_appeal() -> None:
     liaison = "the liaison of the chartering organization with 3 people within 10 days"
-    charter = tightened("gnso-working-group", f"ladder=the chair, {liaison}")
-    assert charter.terms.ladder[1].support == 3
+    charter = apply_overrides_to_preset("gnso-working-group", f"ladder=the chair, {liaison}")
+    assert charter.policy.ladder[1].min_supporters == 3
 
 
-def test_one_kind_can_differ_from_the_others() -> None:
-    charter = tightened("ietf-rough-consensus", "last-call.minimum=21 days")
-    assert charter.of("last-call").minimum == timedelta(days=21)
-    assert charter.terms.minimum is None
+def test_override_can_target_one_poll_kind() -> None:
+    charter = apply_overrides_to_preset("ietf-rough-consensus", "last-call.minimum=21 days")
+    assert charter.get_policy("last-call").minimum == timedelta(days=21)
+    assert charter.policy.minimum is None

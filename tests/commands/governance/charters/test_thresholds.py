@@ -6,201 +6,205 @@ import pytest
 
 from bot.errors import ErrorCode
 from tests.support.harness import Actor, World
-from tests.support.scenarios.charter_group import tea, votes
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, facts, seated
+from tests.support.scenarios.charter_group import cast_votes_by_choice, create_group_with_charter
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, create_group_with, list_audit_facts
 
 
-def plain(text: str) -> str:
+def collapse_spaces(text: str) -> str:
     return " ".join(text.split())
 
 
-async def test_each_stakeholder_group_that_votes_needs_a_majority(world: World) -> None:
-    actors = await tea(world, "balanced")
-    await actors["ana"].says('/poll open "Adopt the draft?"')
-    await votes(actors, "P-1", yes="ana ben cleo carl cora dan", no="cid")
-    assert (await actors["ana"].says('/poll open "Adopt it soon?"')).ok
-    await votes(actors, "P-2", yes="ana ben bob dan dora eva cleo", no="cid")
-    assert (await actors["ana"].says('/poll open "Adopt it now?"')).ok
-    await votes(actors, "P-3", yes="ana ben bob cleo carl cora")
-    await world.restarts()
-    await world.passes(days=8)
+async def test_balanced_charter_needs_a_majority_in_each_voting_stakeholder_group(world: World) -> None:
+    actors = await create_group_with_charter(world, "balanced")
+    await actors["ana"].send('/poll open "Adopt the draft?"')
+    await cast_votes_by_choice(actors, "P-1", yes="ana ben cleo carl cora dan", no="cid")
+    assert (await actors["ana"].send('/poll open "Adopt it soon?"')).ok
+    await cast_votes_by_choice(actors, "P-2", yes="ana ben bob dan dora eva cleo", no="cid")
+    assert (await actors["ana"].send('/poll open "Adopt it now?"')).ok
+    await cast_votes_by_choice(actors, "P-3", yes="ana ben bob cleo carl cora")
+    await world.restart()
+    await world.advance(days=8)
     passed, against, few = [
-        plain((await actors["ana"].says(f"/poll show P-{number}")).text) for number in (1, 2, 3)
+        collapse_spaces((await actors["ana"].send(f"/poll show P-{number}")).text) for number in (1, 2, 3)
     ]
     assert "Passed. Yes: 6. No: 1." in passed
     assert "Did not pass. Yes: 7. No: 1. No majority in private sector." in against
     assert "No result. 2 stakeholder groups voted, 3 were needed." in few
-    closed = (await facts(world, "poll.closed"))[0]["result"]
+    closed = (await list_audit_facts(world, "poll.closed"))[0]["result"]
     assert isinstance(closed, dict)
     assert [line.get("enough") for line in closed["lines"]] == ["yes", "yes", "yes", None]
-    assert "fit together" in (await actors["ana"].says("/record verify")).text
+    assert "fit together" in (await actors["ana"].send("/record verify")).text
 
 
 @pytest.mark.parametrize("charter", ["balanced", "consent"])
-async def test_nobody_gets_round_the_rule_by_answers_of_their_own(world: World, charter: str) -> None:
-    actors = await tea(world, charter)
+async def test_custom_options_cannot_bypass_the_charters_rule(world: World, charter: str) -> None:
+    actors = await create_group_with_charter(world, charter)
     choice = '/poll open "What now?" options:"Adopt | Reject"'
-    assert "Advisory" in (await actors["ana"].says(choice)).post()
-    assert (await actors["ana"].says(f"{choice} binding:yes")).why is ErrorCode.MALFORMED
+    assert "Advisory" in (await actors["ana"].send(choice)).get_post()
+    assert (await actors["ana"].send(f"{choice} binding:yes")).error_code is ErrorCode.MALFORMED
 
 
-async def test_consent_needs_somebody_who_agrees(world: World) -> None:
-    actors = await tea(world, "consent")
+async def test_consent_needs_at_least_one_agreement(world: World) -> None:
+    actors = await create_group_with_charter(world, "consent")
     for name in ("ana", "dan"):  # Ordinary members can open polls too.
-        assert (await actors[name].says(f'/poll open "Does {name} adopt?"')).ok
-    assert (await actors["ben"].says("/poll vote P-1 agree")).ok
+        assert (await actors[name].send(f'/poll open "Does {name} adopt?"')).ok
+    assert (await actors["ben"].send("/poll vote P-1 agree")).ok
     for poll, name in (("P-1", "dan"), ("P-2", "dan"), ("P-2", "ben")):
-        assert (await actors[name].says(f"/poll vote {poll} stand-aside")).ok
-    await world.passes(days=8)
-    assert "Passed. 1 agreed." in plain((await actors["ana"].says("/poll show P-1")).text)
-    assert "Did not pass." in (await actors["ana"].says("/poll show P-2")).text
+        assert (await actors[name].send(f"/poll vote {poll} stand-aside")).ok
+    await world.advance(days=8)
+    assert "Passed. 1 agreed." in collapse_spaces((await actors["ana"].send("/poll show P-1")).text)
+    assert "Did not pass." in (await actors["ana"].send("/poll show P-2")).text
 
 
-async def test_one_organisation_has_one_vote(world: World) -> None:
+async def test_one_organization_has_one_vote(world: World) -> None:
     """Leaf's members vote two to one, which counts as one yes in any order."""
-    actors = await tea(world, "w3c-vote")
+    actors = await create_group_with_charter(world, "w3c-vote")
     for number, order in ((1, "cleo carl cora"), (2, "cora carl cleo")):
-        assert (await actors["ana"].says(f'/poll open "Adopt {number}?"')).ok
+        assert (await actors["ana"].send(f'/poll open "Adopt {number}?"')).ok
         for name in order.split():
             choice = "no" if name == "cora" else "yes"
-            assert (await actors[name].says(f"/poll vote P-{number} {choice}")).ok
-    await votes(actors, "P-2", no="cid")
-    await world.passes(days=8)
-    passed, tied = [plain((await actors["ana"].says(f"/poll show P-{number}")).text) for number in (1, 2)]
+            assert (await actors[name].send(f"/poll vote P-{number} {choice}")).ok
+    await cast_votes_by_choice(actors, "P-2", no="cid")
+    await world.advance(days=8)
+    passed, tied = [
+        collapse_spaces((await actors["ana"].send(f"/poll show P-{number}")).text) for number in (1, 2)
+    ]
     assert "Passed. Yes: 1. No: 0." in passed
     assert "Did not pass. Yes: 1. No: 1." in tied
 
 
-async def test_an_affiliation_that_is_divided_counts_for_nothing(world: World) -> None:
-    actors = await tea(world, "w3c-vote")
-    await actors["ana"].says('/poll open "Adopt?"')
-    await votes(actors, "P-1", yes="cleo", no="carl", abstain="ana")
-    await world.passes(days=8)
-    shown = plain((await actors["ana"].says("/poll show P-1")).text)
+async def test_evenly_split_affiliation_casts_no_vote(world: World) -> None:
+    actors = await create_group_with_charter(world, "w3c-vote")
+    await actors["ana"].send('/poll open "Adopt?"')
+    await cast_votes_by_choice(actors, "P-1", yes="cleo", no="carl", abstain="ana")
+    await world.advance(days=8)
+    shown = collapse_spaces((await actors["ana"].send("/poll show P-1")).text)
     assert "Did not pass." in shown
 
 
 # Incompatible settings
 
 
-async def test_affiliations_and_secrets_do_not_go_together(world: World) -> None:
-    actors = await tea(world, "w3c-vote")
-    response = await actors["ana"].says('/poll open "Adopt?" secret:yes')
-    assert response.why is ErrorCode.MALFORMED
+async def test_affiliation_cap_is_incompatible_with_secret_ballots(world: World) -> None:
+    actors = await create_group_with_charter(world, "w3c-vote")
+    response = await actors["ana"].send('/poll open "Adopt?" secret:yes')
+    assert response.error_code is ErrorCode.MALFORMED
     assert (
         "Your rules limit the votes of each organisation (section 5.2.3: one organisation, one vote)"
-        in plain(response.text)
+        in collapse_spaces(response.text)
     )
-    response = await actors["ana"].says('/group charter propose w3c-vote overrides:"visibility=secret"')
-    assert response.why is ErrorCode.CONFLICT
-    assert "no poll could be secret, as visibility=secret asks" in plain(response.text)
+    response = await actors["ana"].send('/group charter propose w3c-vote overrides:"visibility=secret"')
+    assert response.error_code is ErrorCode.CONFLICT
+    assert "no poll could be secret, as visibility=secret asks" in collapse_spaces(response.text)
 
 
-async def test_no_charter_makes_polls_by_consent_secret(world: World) -> None:
-    actors = await tea(world, "roberts-majority")
-    response = await actors["ana"].says(
+async def test_consent_charter_cannot_be_made_secret(world: World) -> None:
+    actors = await create_group_with_charter(world, "roberts-majority")
+    response = await actors["ana"].send(
         '/group charter propose sociocratic-consent overrides:"visibility=secret"'
     )
-    assert response.why is ErrorCode.CONFLICT
-    assert "no poll could be secret" in plain(response.text)
+    assert response.error_code is ErrorCode.CONFLICT
+    assert "no poll could be secret" in collapse_spaces(response.text)
 
 
 # Majority ratios, as in Debian
 
-EIGHT = "ana ben bob cleo cid dan dora eva"
+VOTER_NAMES = "ana ben bob cleo cid dan dora eva"
 
 
-async def ranks(world: World, actors: dict[str, Actor], poll: str, against: str) -> str:
+async def run_ranked_poll(world: World, actors: dict[str, Actor], poll: str, against: str) -> str:
     """Cast eight ballots and return the result. Those named in `against` prefer the default option."""
-    for name in EIGHT.split():
+    for name in VOTER_NAMES.split():
         choice = "2 > 1" if name in against.split() else "1 > 2"
-        response = await actors[name].says(f'/poll vote {poll} "{choice}"')
+        response = await actors[name].send(f'/poll vote {poll} "{choice}"')
         assert response.ok, response.text
-    await world.passes(days=15)
-    return plain((await actors["ana"].says(f"/poll show {poll}")).text)
+    await world.advance(days=15)
+    return collapse_spaces((await actors["ana"].send(f"/poll show {poll}")).text)
 
 
-async def test_foundation_documents_need_three_to_one(world: World) -> None:
+async def test_foundation_documents_need_a_three_to_one_majority(world: World) -> None:
     """Six to two meets the ratio, and five to three does not."""
-    actors = await tea(world, "debian-resolution")
+    actors = await create_group_with_charter(world, "debian-resolution")
     resolution = '/poll open "Amend it?" options:"Amend | None of the above" kind:foundation'
-    await actors["ana"].says(resolution)
-    assert "Amend. 6 of 8 prefer it to None of the above." in await ranks(world, actors, "P-1", "dora eva")
-    await actors["ana"].says(resolution)
-    shown = await ranks(world, actors, "P-2", "dora eva dan")
+    await actors["ana"].send(resolution)
+    assert "Amend. 6 of 8 prefer it to None of the above." in await run_ranked_poll(
+        world, actors, "P-1", "dora eva"
+    )
+    await actors["ana"].send(resolution)
+    shown = await run_ranked_poll(world, actors, "P-2", "dora eva dan")
     assert "None of the above. 5 to 3 for Amend, 3 to 1 was needed." in shown
 
 
-async def test_a_poll_may_ask_for_a_ratio(world: World) -> None:
-    actors = await tea(world, "debian-resolution")
+async def test_poll_can_require_a_ratio_but_not_lower_the_charters(world: World) -> None:
+    actors = await create_group_with_charter(world, "debian-resolution")
     resolution = '/poll open "Amend it?" options:"Amend | None of the above"'
-    assert (await actors["ana"].says(f"{resolution} threshold:2:1")).ok
-    response = await actors["ana"].says(f"{resolution} kind:foundation threshold:2:1")
-    assert response.why is ErrorCode.MALFORMED
-    assert "Your rules ask for 3:1" in plain(response.text)
+    assert (await actors["ana"].send(f"{resolution} threshold:2:1")).ok
+    response = await actors["ana"].send(f"{resolution} kind:foundation threshold:2:1")
+    assert response.error_code is ErrorCode.MALFORMED
+    assert "Your rules ask for 3:1" in collapse_spaces(response.text)
 
 
 @pytest.mark.parametrize("rule", ["", " rule:irv"])
-async def test_a_ratio_is_held_against_a_default_option_only(world: World, rule: str) -> None:
-    actors = await tea(world, "roberts-majority")
-    response = await actors["ana"].says(
+async def test_ratio_needs_a_default_option(world: World, rule: str) -> None:
+    actors = await create_group_with_charter(world, "roberts-majority")
+    response = await actors["ana"].send(
         f'/poll open "Who?" method:ranked options:"A | B" threshold:3:1{rule}'
     )
-    assert response.why is ErrorCode.MALFORMED
-    assert "A ratio compares with the last answer" in plain(response.text)
+    assert response.error_code is ErrorCode.MALFORMED
+    assert "A ratio compares with the last answer" in collapse_spaces(response.text)
     ranked = '/poll open "Who?" method:ranked options:"A | B" rule:debian'
-    assert (await actors["ana"].says(f"{ranked} threshold:3:1")).ok
+    assert (await actors["ana"].send(f"{ranked} threshold:3:1")).ok
     for threshold in ("3:1", '"2/3 each | 3/4 and 1/2"'):
-        response = await actors["ana"].says(f'/poll open "Adopt?" threshold:{threshold}')
-        assert response.why is ErrorCode.MALFORMED
-        assert "Write one fraction, such as 2/3." in plain(response.text)
+        response = await actors["ana"].send(f'/poll open "Adopt?" threshold:{threshold}')
+        assert response.error_code is ErrorCode.MALFORMED
+        assert "Write one fraction, such as 2/3." in collapse_spaces(response.text)
 
 
-async def test_what_could_never_pass_is_not_opened(world: World) -> None:
-    actors = await tea(world, 'roberts-majority overrides:"least=11"')
-    response = await actors["ana"].says('/poll open "Adopt?"')
-    assert response.why is ErrorCode.CONFLICT
-    assert "11 people must agree, and 10 can vote" in plain(response.text)
+async def test_poll_that_could_never_pass_is_not_opened(world: World) -> None:
+    actors = await create_group_with_charter(world, 'roberts-majority overrides:"least=11"')
+    response = await actors["ana"].send('/poll open "Adopt?"')
+    assert response.error_code is ErrorCode.CONFLICT
+    assert "11 people must agree, and 10 can vote" in collapse_spaces(response.text)
 
 
-async def test_a_group_may_cap_affiliations_under_any_charter(world: World) -> None:
-    actors = await tea(world, 'roberts-majority overrides:"cap=2 | least=3"')
-    await actors["ana"].says('/poll open "Adopt?"')
-    await votes(actors, "P-1", yes="cleo carl cora")
-    await world.passes(days=8)
-    shown = plain((await actors["ana"].says("/poll show P-1")).text)
+async def test_affiliation_cap_can_be_added_as_an_override(world: World) -> None:
+    actors = await create_group_with_charter(world, 'roberts-majority overrides:"cap=2 | least=3"')
+    await actors["ana"].send('/poll open "Adopt?"')
+    await cast_votes_by_choice(actors, "P-1", yes="cleo carl cora")
+    await world.advance(days=8)
+    shown = collapse_spaces((await actors["ana"].send("/poll show P-1")).text)
     assert "Did not pass. Yes: 2. No: 0. Yes needed: 3." in shown
 
 
 # New groups
 
 
-async def test_who_joins_before_the_first_poll_has_closed_can_vote_on_what_is_open(world: World) -> None:
-    ana, ben, cleo = world.people("ana", "ben", "cleo")
-    assert (await ana.says('/group create "Tea"')).ok
-    assert (await ana.says('/poll open "Meet on Friday?" closes:"in 3 days"')).ok
-    joined = await ben.says(f'/member join "{GOVERNMENT}"')
-    assert "0 of 2 voted" in joined.post()
-    assert (await ben.says("/poll vote P-1 yes")).ok
-    assert (await ana.says("/poll vote P-1 no")).ok
-    await world.passes(days=3)
-    assert (await ana.says('/poll open "Meet on Monday?"')).ok
-    assert (await cleo.says(f'/member join "{CIVIL}"')).ok
-    assert not (await cleo.says("/poll vote P-2 yes")).ok
-    assert "fit together" in (await ana.says("/record verify")).text
+async def test_members_who_join_before_the_first_poll_closes_can_vote_in_it(world: World) -> None:
+    ana, ben, cleo = world.get_actors("ana", "ben", "cleo")
+    assert (await ana.send('/group create "Tea"')).ok
+    assert (await ana.send('/poll open "Meet on Friday?" closes:"in 3 days"')).ok
+    joined = await ben.send(f'/member join "{GOVERNMENT}"')
+    assert "0 of 2 voted" in joined.get_post()
+    assert (await ben.send("/poll vote P-1 yes")).ok
+    assert (await ana.send("/poll vote P-1 no")).ok
+    await world.advance(days=3)
+    assert (await ana.send('/poll open "Meet on Monday?"')).ok
+    assert (await cleo.send(f'/member join "{CIVIL}"')).ok
+    assert not (await cleo.send("/poll vote P-2 yes")).ok
+    assert "fit together" in (await ana.send("/record verify")).text
 
 
-async def test_a_poll_can_ask_for_votes_from_several_stakeholder_groups(world: World) -> None:
-    people = await seated(world, ana=GOVERNMENT, ben=CIVIL, cleo=PRIVATE)
-    await people[0].says('/poll "Adopt?" friday groups:3')
-    assert "At least 3 groups must vote." in (await people[0].says("/poll P-1")).text
+async def test_poll_can_require_votes_from_several_stakeholder_groups(world: World) -> None:
+    people = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL, cleo=PRIVATE)
+    await people[0].send('/poll "Adopt?" friday groups:3')
+    assert "At least 3 groups must vote." in (await people[0].send("/poll P-1")).text
     for actor in people[:2]:
-        await actor.presses("Yes", on="P-1")
-    response = await world.passes(days=4)
-    assert "2 stakeholder groups voted, 3 were needed." in response.outcome()
+        await actor.click("Yes", on="P-1")
+    response = await world.advance(days=4)
+    assert "2 stakeholder groups voted, 3 were needed." in response.get_poll_outcome()
 
 
-async def test_a_poll_cannot_ask_for_fewer_stakeholder_groups_than_the_rules(world: World) -> None:
-    ana, *_ = await seated(world, ana=GOVERNMENT, ben=CIVIL, cleo=PRIVATE)
-    await ana.says("/group charter propose balanced")
-    assert "Your rules ask for 3" in (await ana.says('/poll "Adopt?" friday groups:1')).text
+async def test_poll_cannot_require_fewer_stakeholder_groups_than_the_charter(world: World) -> None:
+    ana, *_ = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL, cleo=PRIVATE)
+    await ana.send("/group charter propose balanced")
+    assert "Your rules ask for 3" in (await ana.send('/poll "Adopt?" friday groups:1')).text

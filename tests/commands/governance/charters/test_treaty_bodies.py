@@ -6,21 +6,23 @@ from collections.abc import Mapping
 
 import pytest
 
-from commands.governance.charters.lookup import presets
-from commands.polls.rules.counting import tally
+from commands.governance.charters.lookup import load_presets
+from commands.polls.rules.counting import count_poll
 from commands.polls.rules.poll_rules import PollRules, RollSize
 from commands.polls.rules.results import BallotCount
 from commands.polls.rules.verdict import ResultReason
 from tests.support.vectors import load_vectors
 
 
-def decide(preset: str, kind: str, roll: int, votes: Mapping[str, int], away: int = 0) -> str:
+def compute_outcome(preset: str, kind: str, roll: int, votes: Mapping[str, int], away: int = 0) -> str:
     options = [name for name in votes if name.isupper()]
-    rules = PollRules.from_json(presets()[preset].of(kind).ruled("choice" if options else "vote"))
+    rules = PollRules.from_json(
+        load_presets()[preset].get_policy(kind).to_rule_values("choice" if options else "vote")
+    )
     picks = {name: f"#{number}" for number, name in enumerate(options, 1)}
     counts = [BallotCount("", picks.get(name, name), number) for name, number in votes.items() if number]
-    result = tally(rules, options, [RollSize("", roll, roll - away)], counts)
-    if result.verdict.no_result:
+    result = count_poll(rules, options, [RollSize("", roll, roll - away)], counts)
+    if result.verdict.has_no_result:
         return "postponed" if result.verdict.case is ResultReason.POSTPONED else "no quorum"
     if options:
         return f"{options[int(result.winners[0][1:]) - 1]} elected" if result.passed else "nobody elected"
@@ -37,12 +39,14 @@ def decide(preset: str, kind: str, roll: int, votes: Mapping[str, int], away: in
         ("wipo-general-assembly", "", {"yes": 5}, "adopted"),
     ],
 )
-def test_boundaries(preset: str, kind: str, votes: dict[str, int], outcome: str) -> None:
-    assert decide(preset, kind, 10, votes) == outcome
+def test_outcomes_at_the_boundaries(preset: str, kind: str, votes: dict[str, int], outcome: str) -> None:
+    assert compute_outcome(preset, kind, 10, votes) == outcome
 
 
-def test_published_and_derived_votes() -> None:
+def test_published_and_derived_votes_give_the_expected_outcomes() -> None:
     vectors = load_vectors("intergovernmental.json")
     for case in (*vectors["published"], *vectors["derived"]):
-        outcome = decide(case["preset"], case["kind"], case["roll"], case["votes"], case.get("away", 0))
+        outcome = compute_outcome(
+            case["preset"], case["kind"], case["roll"], case["votes"], case.get("away", 0)
+        )
         assert outcome == case["outcome"], case["id"]

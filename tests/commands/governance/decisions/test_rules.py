@@ -8,17 +8,17 @@ import pytest
 
 from bot.models.charter_values import AppealStage
 from commands.governance.decisions.rules import (
-    ANSWER_WITHIN,
-    OUTCOMES,
-    Cause,
-    answer_within,
-    bodies,
-    deadline,
-    find_outcome,
-    why_excluded,
+    DEFAULT_DESIGNATIONS,
+    DEFAULT_RESPONSE_PERIOD,
+    ExclusionReason,
+    compute_deadline,
+    find_designation,
+    find_exclusion_reason,
+    get_challenge_response_period,
+    list_appeal_stages,
 )
 from commands.polls.api.results import determination
-from tests.support.table_cases import each_row
+from tests.support.table_cases import parametrize_rows
 
 GNSO = (
     "full consensus",
@@ -31,80 +31,89 @@ W3C = ("unanimity", "consensus", "dissent")
 IETF = ("rough consensus", "no rough consensus")
 
 
-def weighed(
-    favour: int | None = 0,
+def make_evidence(
+    in_favor: int | None = 0,
     against: int | None = 0,
     *,
     neutral: int = 0,
     seats: int = 10,
     assents: bool = False,
-    standing: int = 0,
+    open_objections: int = 0,
     overruled: int = 0,
     unanswered: int = 0,
-) -> determination.Evidence:
-    known = favour is not None and against is not None
-    return determination.Evidence(
-        in_favour=favour,
+) -> determination.ConsensusEvidence:
+    known = in_favor is not None and against is not None
+    return determination.ConsensusEvidence(
+        in_favor=in_favor,
         against=against,
-        seats=seats,
-        voted=(favour or 0) + (against or 0) + neutral if known else 5,
-        silent=seats - ((favour or 0) + (against or 0) + neutral if known else 5),
-        assents=assents,
-        open_objections=standing,
-        overruled=overruled,
-        unanswered=unanswered,
+        eligible=seats,
+        voted=(in_favor or 0) + (against or 0) + neutral if known else 5,
+        silent=seats - ((in_favor or 0) + (against or 0) + neutral if known else 5),
+        silence_is_consent=assents,
+        open_objections=open_objections,
+        overruled_objections=overruled,
+        unanswered_objections=unanswered,
     )
 
 
-def carried(among: tuple[str, ...], held: determination.Evidence) -> list[str]:
+def list_permitted_designations(
+    designations: tuple[str, ...], evidence: determination.ConsensusEvidence
+) -> list[str]:
     """Return the designations that are consistent with the evidence."""
-    return [designation for designation in among if why_excluded(designation, among, held) is None]
+    return [
+        designation
+        for designation in designations
+        if find_exclusion_reason(designation, designations, evidence) is None
+    ]
 
 
-@each_row(
+@parametrize_rows(
     ("designations", "evidence", "expected"),
     [
-        (GNSO, weighed(8, 0), ["full consensus", "consensus"]),
-        (GNSO, weighed(8, 1), ["consensus", "strong support but significant opposition", "divergence"]),
-        (GNSO, weighed(8, 0, standing=1), GNSO[1:4]),
-        (GNSO, weighed(8, 0, overruled=1), GNSO[1:4]),
-        (GNSO, weighed(4, 4), ["divergence", "minority view"]),
-        (GNSO, weighed(0, 5), ["divergence"]),
-        (GNSO, weighed(0, 0), ["divergence"]),
+        (GNSO, make_evidence(8, 0), ["full consensus", "consensus"]),
+        (GNSO, make_evidence(8, 1), ["consensus", "strong support but significant opposition", "divergence"]),
+        (GNSO, make_evidence(8, 0, open_objections=1), GNSO[1:4]),
+        (GNSO, make_evidence(8, 0, overruled=1), GNSO[1:4]),
+        (GNSO, make_evidence(4, 4), ["divergence", "minority view"]),
+        (GNSO, make_evidence(0, 5), ["divergence"]),
+        (GNSO, make_evidence(0, 0), ["divergence"]),
         # Silence counts as agreement, and eight members were silent.
-        (GNSO, weighed(1, 1, assents=True), GNSO[1:4]),
-        (GNSO, weighed(0, 0, assents=True), ["full consensus", "consensus"]),
+        (GNSO, make_evidence(1, 1, assents=True), GNSO[1:4]),
+        (GNSO, make_evidence(0, 0, assents=True), ["full consensus", "consensus"]),
         # A hum has no votes for or against, so only an objection excludes a designation.
-        (GNSO, weighed(None, None), GNSO),
-        (GNSO, weighed(None, None, standing=1), GNSO[1:]),
-        (W3C, weighed(10, 0), ["unanimity", "consensus"]),
-        (W3C, weighed(9, 0, neutral=1), ["consensus"]),
-        (W3C, weighed(9, 1, standing=1), ["dissent"]),
-        (W3C, weighed(9, 1, overruled=1), ["dissent"]),
+        (GNSO, make_evidence(None, None), GNSO),
+        (GNSO, make_evidence(None, None, open_objections=1), GNSO[1:]),
+        (W3C, make_evidence(10, 0), ["unanimity", "consensus"]),
+        (W3C, make_evidence(9, 0, neutral=1), ["consensus"]),
+        (W3C, make_evidence(9, 1, open_objections=1), ["dissent"]),
+        (W3C, make_evidence(9, 1, overruled=1), ["dissent"]),
         # A vote against without a reason is not a sustained objection.
-        (W3C, weighed(9, 1), ["consensus"]),
-        (W3C, weighed(0, 0), []),
-        (IETF, weighed(1, 9), IETF),
-        (IETF, weighed(0, 0), IETF),  # The chair may cite support from elsewhere.
+        (W3C, make_evidence(9, 1), ["consensus"]),
+        (W3C, make_evidence(0, 0), []),
+        (IETF, make_evidence(1, 9), IETF),
+        (IETF, make_evidence(0, 0), IETF),  # The chair may cite support from elsewhere.
         # RFC 7282: all issues are addressed.
-        (IETF, weighed(9, 1, standing=1), IETF),
-        (IETF, weighed(9, 1, standing=1, unanswered=1), ["no rough consensus"]),
-        (OUTCOMES, weighed(3, 4), ["rough consensus", "strong support", "no consensus"]),
-        (("good enough", "not yet"), weighed(0, 9), ["good enough", "not yet"]),
+        (IETF, make_evidence(9, 1, open_objections=1), IETF),
+        (IETF, make_evidence(9, 1, open_objections=1, unanswered=1), ["no rough consensus"]),
+        (DEFAULT_DESIGNATIONS, make_evidence(3, 4), ["rough consensus", "strong support", "no consensus"]),
+        (("good enough", "not yet"), make_evidence(0, 9), ["good enough", "not yet"]),
     ],
 )
-def test_what_the_evidence_can_carry(
-    designations: tuple[str, ...], evidence: determination.Evidence, expected: list[str]
+def test_evidence_limits_the_permitted_designations(
+    designations: tuple[str, ...], evidence: determination.ConsensusEvidence, expected: list[str]
 ) -> None:
-    assert carried(designations, evidence) == list(expected)
+    assert list_permitted_designations(designations, evidence) == list(expected)
 
 
-def test_why_it_cannot() -> None:
-    assert why_excluded("full consensus", GNSO, weighed(8, 1)) is Cause.OPPOSED
-    assert why_excluded("unanimity", W3C, weighed(9, 0)) is Cause.NOT_ALL
-    assert why_excluded("consensus", W3C, weighed(9, 1, standing=1)) is Cause.SUSTAINED
-    assert why_excluded("consensus", GNSO, weighed(3, 4)) is Cause.FEW
-    assert why_excluded("minority view", GNSO, weighed(4, 3)) is Cause.MOST
+def test_excluded_designation_has_a_cause() -> None:
+    assert find_exclusion_reason("full consensus", GNSO, make_evidence(8, 1)) is ExclusionReason.OPPOSED
+    assert find_exclusion_reason("unanimity", W3C, make_evidence(9, 0)) is ExclusionReason.NOT_UNANIMOUS
+    assert (
+        find_exclusion_reason("consensus", W3C, make_evidence(9, 1, open_objections=1))
+        is ExclusionReason.OBJECTION_SUSTAINED
+    )
+    assert find_exclusion_reason("consensus", GNSO, make_evidence(3, 4)) is ExclusionReason.NO_MAJORITY
+    assert find_exclusion_reason("minority view", GNSO, make_evidence(4, 3)) is ExclusionReason.MAJORITY
 
 
 @pytest.mark.parametrize(
@@ -118,23 +127,27 @@ def test_why_it_cannot() -> None:
         ("", None),
     ],
 )
-def test_a_designation_is_known_by_its_beginning(text: str, expected: str | None) -> None:
-    assert find_outcome(text, GNSO) == expected
+def test_designation_is_matched_by_prefix(text: str, expected: str | None) -> None:
+    assert find_designation(text, GNSO) == expected
 
 
-def test_what_could_be_two_is_none() -> None:
-    assert find_outcome("no", ("no consensus", "not yet")) is None
+def test_ambiguous_prefix_matches_nothing() -> None:
+    assert find_designation("no", ("no consensus", "not yet")) is None
 
 
-def test_a_deadline_is_a_whole_minute_and_never_shorter() -> None:
+def test_deadline_is_rounded_up_to_a_whole_minute() -> None:
     week, now = timedelta(days=7), datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
-    assert deadline(now, week) == now + week
-    assert deadline(now + timedelta(seconds=1), week) == now + week + timedelta(minutes=1)
+    assert compute_deadline(now, week) == now + week
+    assert compute_deadline(now + timedelta(seconds=1), week) == now + week + timedelta(minutes=1)
 
 
-def test_the_first_step_of_a_ladder_answers_and_the_others_rule() -> None:
+def test_first_appeal_stage_responds_and_later_stages_decide() -> None:
     chairs, director = AppealStage("the chairs", timedelta(days=3)), AppealStage("the area director")
-    assert bodies((chairs, director)) == (director,)
-    assert bodies((chairs,)) == bodies(()) == (AppealStage(""),)
-    assert answer_within((chairs, director)) == timedelta(days=3)
-    assert answer_within(()) == answer_within((director,)) == ANSWER_WITHIN
+    assert list_appeal_stages((chairs, director)) == (director,)
+    assert list_appeal_stages((chairs,)) == list_appeal_stages(()) == (AppealStage(""),)
+    assert get_challenge_response_period((chairs, director)) == timedelta(days=3)
+    assert (
+        get_challenge_response_period(())
+        == get_challenge_response_period((director,))
+        == DEFAULT_RESPONSE_PERIOD
+    )

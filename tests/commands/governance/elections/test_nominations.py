@@ -8,71 +8,71 @@ from bot.models.interactions import Form
 from bot.models.members import Role
 from tests.support.harness import Actor, World
 from tests.support.scenarios.offices import (
-    accept,
-    cast,
-    established,
-    finish,
+    advance_past_poll,
+    cast_ballots,
+    create_group_with_elected,
+    create_steering_group,
     list_holders,
     open_nominations,
-    read,
-    refuse,
-    with_elected,
+    read_reply,
+    send_ok,
+    send_rejected,
 )
-from tests.support.scenarios.poll_group import in_a_row
-from tests.support.snapshot import played_once
+from tests.support.scenarios.poll_group import send_batch
+from tests.support.snapshot import cached_setup
 
 
-async def test_nomination_by_another_member(world: World) -> None:
-    ana, ben, chi, dan, eve, *_ = await established(world)
+async def test_nominee_is_asked_privately_and_can_accept_or_decline(world: World) -> None:
+    ana, ben, chi, dan, eve, *_ = await create_steering_group(world)
     await open_nominations(ana, role="facilitator")
-    response = await accept(ben, '/election nominate @chi "She listens."')
-    (message,) = (" ".join(text.split()) for text in response.told("chi"))
+    response = await send_ok(ben, '/election nominate @chi "She listens."')
+    (message,) = (" ".join(text.split()) for text in response.list_dms("chi"))
     assert "ben has nominated you: Who?" in message
     assert "She listens." in message
-    assert "You stand" not in (await accept(dan, "/election stand @eve")).text
+    assert "You stand" not in (await send_ok(dan, "/election stand @eve")).text
     for line in ("/poll show P-2", "/record show"):
-        assert not {"chi", "eve"} & {*(await read(ana, line)).split()}, "the question is private"
+        assert not {"chi", "eve"} & {*(await read_reply(ana, line)).split()}, "the question is private"
 
-    await chi.says("/inbox")
-    assert (await chi.presses("Accept")).ok
-    await eve.says("/inbox")
-    assert "declined" in (await eve.presses("Decline")).text
-    assert "1 person stands: chi" in await read(ana, "/poll show P-2")
-    assert "nominated" not in await read(eve, "/inbox")
+    await chi.send("/inbox")
+    assert (await chi.click("Accept")).ok
+    await eve.send("/inbox")
+    assert "declined" in (await eve.click("Decline")).text
+    assert "1 person stands: chi" in await read_reply(ana, "/poll show P-2")
+    assert "nominated" not in await read_reply(eve, "/inbox")
 
 
-async def test_a_nomination_without_a_nominee_makes_nobody_a_candidate(world: World) -> None:
-    ana, ben, *_ = await established(world)
+async def test_nomination_without_a_nominee_creates_no_candidate(world: World) -> None:
+    ana, ben, *_ = await create_steering_group(world)
     await open_nominations(ana, role="facilitator")
     for line in ("/election nominate", "/election nominate P-2", '/election nominate "She listens."'):
-        assert not (await ben.says(line)).ok, line
-    form = await ben.opens("/election stand @chi she listens")
+        assert not (await ben.send(line)).ok, line
+    form = await ben.open_form("/election stand @chi she listens")
     assert {field.name: field.value for field in form.fields}["who"] == "@chi"
 
 
-async def test_what_a_nomination_is_refused_for(world: World) -> None:
-    ana, ben, chi, dan, eve, *_ = await established(world)
+async def test_invalid_nominations_are_rejected(world: World) -> None:
+    ana, ben, chi, dan, eve, *_ = await create_steering_group(world)
     await open_nominations(ana, dan, role="facilitator")
-    await accept(ben, "/election nominate @chi")
-    assert "already been nominated" in await refuse(eve, "/election nominate @chi")
-    assert "already a candidate" in await refuse(ben, "/election nominate @dan")
-    assert "not a member" in await refuse(ben, "/election nominate P-2 @zoe")
-    assert "higher role" in await refuse(ben, "/election nominate @ana")
-    await finish(world)
-    assert "Too late" in await refuse(ben, "/election nominate P-2 @eve")
-    await refuse(chi, "/election stand P-2")
-    assert "Do you elect dan as facilitator" in await read(ben, "/poll show P-3")
+    await send_ok(ben, "/election nominate @chi")
+    assert "already been nominated" in await send_rejected(eve, "/election nominate @chi")
+    assert "already a candidate" in await send_rejected(ben, "/election nominate @dan")
+    assert "not a member" in await send_rejected(ben, "/election nominate P-2 @zoe")
+    assert "higher role" in await send_rejected(ben, "/election nominate @ana")
+    await advance_past_poll(world)
+    assert "Too late" in await send_rejected(ben, "/election nominate P-2 @eve")
+    await send_rejected(chi, "/election stand P-2")
+    assert "Do you elect dan as facilitator" in await read_reply(ben, "/poll show P-3")
 
 
-async def test_a_nomination_has_a_button(world: World) -> None:
-    ana, ben, chi, *_ = await established(world)
+async def test_nomination_can_be_made_with_a_button(world: World) -> None:
+    ana, ben, chi, *_ = await create_steering_group(world)
     await open_nominations(ana)
-    await ben.says("/poll show P-2")
-    await ben.presses("Nominate somebody")
-    assert isinstance(world.answer, Form)
-    assert [field.name for field in world.answer.fields] == ["who", "reason"]
-    assert (await ben.fills(world.answer, who="@chi", reason="She listens.")).ok
-    assert "nominated you" in await read(chi, "/inbox")
+    await ben.send("/poll show P-2")
+    await ben.click("Nominate somebody")
+    assert isinstance(world.last_response, Form)
+    assert [field.name for field in world.last_response.fields] == ["who", "reason"]
+    assert (await ben.submit_form(world.last_response, who="@chi", reason="She listens.")).ok
+    assert "nominated you" in await read_reply(chi, "/inbox")
 
 
 @pytest.mark.parametrize(
@@ -87,41 +87,43 @@ async def test_a_nomination_has_a_button(world: World) -> None:
         (["yes"] * 2, set()),
     ],
 )
-async def test_uncontested_election(world: World, ballots: list[str], elected: set[str]) -> None:
-    ana, ben, chi, *voters = await established(world)
+async def test_uncontested_election_decides_each_candidate_separately(
+    world: World, ballots: list[str], elected: set[str]
+) -> None:
+    ana, ben, chi, *voters = await create_steering_group(world)
     await open_nominations(ana, ben, chi, role="facilitator", options="seats:2")
-    await finish(world)
+    await advance_past_poll(world)
     for voter, ballot in zip(voters, ballots, strict=False):
-        await cast("P-3", ballot, voter)
-    outcome = (await finish(world)).outcome()
+        await cast_ballots("P-3", ballot, voter)
+    outcome = (await advance_past_poll(world)).get_poll_outcome()
     assert await list_holders(world, Role.FACILITATOR) == elected
     assert ("1 seat stays vacant." in outcome) is (len(elected) == 1)
     if elected == {"ben"}:
-        await accept(ben, "/member resign")
-        assert "vacant" not in await read(chi, "/inbox"), "somebody who was rejected is no runner-up"
+        await send_ok(ben, "/member resign")
+        assert "vacant" not in await read_reply(chi, "/inbox"), "somebody who was rejected is no runner-up"
 
 
-async def test_the_ballot_of_an_uncontested_election_can_reject_everybody(world: World) -> None:
-    ana, ben, chi, dan, *_ = await established(world)
+async def test_uncontested_ballot_can_reject_all_candidates(world: World) -> None:
+    ana, ben, chi, dan, *_ = await create_steering_group(world)
     await open_nominations(ana, ben, chi, options="seats:2")
-    await finish(world)
-    assert "Each candidate is decided separately." in await read(dan, "/poll show P-3")
-    form = await dan.opens("/vote P-3")
+    await advance_past_poll(world)
+    assert "Each candidate is decided separately." in await read_reply(dan, "/poll show P-3")
+    form = await dan.open_form("/vote P-3")
     assert [choice.value for choice in form.fields[0].choices] == ["#1", "#2", "no"]
-    assert not (await dan.fills(form, choice="#1|no")).ok
-    assert (await dan.fills(await dan.opens("/vote P-3"), choice="no")).ok
+    assert not (await dan.submit_form(form, choice="#1|no")).ok
+    assert (await dan.submit_form(await dan.open_form("/vote P-3"), choice="no")).ok
 
 
-async def test_the_threshold_of_the_charter_applies_to_each_candidate(world: World) -> None:
-    ana, ben, chi, dan, eve = world.people("ana", "ben", "chi", "dan", "eve")
-    await accept(ana, '/group create "Steering" stakeholders:none')
-    await accept(ana, "/member add @ben @chi @dan @eve")
-    await accept(ana, "/group charter propose roberts-two-thirds")
+async def test_charter_threshold_applies_to_each_candidate(world: World) -> None:
+    ana, ben, chi, dan, eve = world.get_actors("ana", "ben", "chi", "dan", "eve")
+    await send_ok(ana, '/group create "Steering" stakeholders:none')
+    await send_ok(ana, "/member add @ben @chi @dan @eve")
+    await send_ok(ana, "/group charter propose roberts-two-thirds")
     await open_nominations(ana, ben, chi, options="seats:2", poll="P-1")
-    await finish(world)
-    await cast("P-2", "yes", ana, ben, chi)
-    await cast("P-2", "ben", dan, eve)
-    await finish(world)
+    await advance_past_poll(world)
+    await cast_ballots("P-2", "yes", ana, ben, chi)
+    await cast_ballots("P-2", "ben", dan, eve)
+    await advance_past_poll(world)
     assert await list_holders(world) == {"ana", "ben"}
 
 
@@ -134,16 +136,16 @@ async def test_the_threshold_of_the_charter_applies_to_each_candidate(world: Wor
     ],
 )
 @pytest.mark.parametrize("ballots", [4, 5])
-async def test_the_count_is_shown_from_five_secret_ballots(
+async def test_count_is_shown_only_with_at_least_five_secret_ballots(
     world: World, seats: int, candidates: int, majority: str, minority: str, count: str, ballots: int
 ) -> None:
-    ana, *others = await established(world)
+    ana, *others = await create_steering_group(world)
     await open_nominations(ana, *others[:candidates], options=f"seats:{seats}")
-    await finish(world)
-    await cast("P-3", majority, *others[: ballots - 1])
-    await cast("P-3", minority, ana)
-    await finish(world)
-    details = await read(ana, "/poll show P-3")
+    await advance_past_poll(world)
+    await cast_ballots("P-3", majority, *others[: ballots - 1])
+    await cast_ballots("P-3", minority, ana)
+    await advance_past_poll(world)
+    details = await read_reply(ana, "/poll show P-3")
     assert (count in details) if ballots == 5 else count.split(maxsplit=1)[0] not in details, details
     assert ("fewer than 5 secret ballots" in details) is (ballots < 5)
 
@@ -151,90 +153,90 @@ async def test_the_count_is_shown_from_five_secret_ballots(
 # Vacancies
 
 
-@played_once
-async def three_of_acme_lead(world: World) -> list[Actor]:
+@cached_setup
+async def elect_with_affiliation_limit(world: World) -> list[Actor]:
     """Elect Dan, Eve and Gus in P-2. Fay of Acme was passed over, and Ana came last."""
-    chi, *others = people = world.people("chi", "dan", "eve", "fay", "gus", "ana")
-    await accept(chi, '/group create "Steering" zone:UTC stakeholders:none')
-    await accept(
+    chi, *others = people = world.get_actors("chi", "dan", "eve", "fay", "gus", "ana")
+    await send_ok(chi, '/group create "Steering" zone:UTC stakeholders:none')
+    await send_ok(
         chi, '/member import "@ana,,,,Gov | @dan,,,,Acme | @eve,,,,Acme | @fay,,,,Acme | @gus,,,,Cord"'
     )
     await open_nominations(chi, *others, role="facilitator", options="seats:3 per_organisation:2", poll="P-1")
-    await finish(world)
-    await cast("P-2", "dan > eve > fay > gus > ana", *people)
-    outcome = (await finish(world)).outcome()
+    await advance_past_poll(world)
+    await cast_ballots("P-2", "dan > eve > fay > gus > ana", *people)
+    outcome = (await advance_past_poll(world)).get_poll_outcome()
     assert outcome.startswith("Elected: dan, eve and gus.")
     assert "fay was passed over: Acme has 2 seats." in outcome
     return people
 
 
-async def test_vacancy_follows_the_voters_order(world: World) -> None:
-    chi, dan, _, fay, _, ana = await three_of_acme_lead(world)
-    await accept(dan, "/member leave")
-    inbox = await read(chi, "/inbox")
+async def test_vacancy_is_offered_in_the_order_of_the_vote(world: World) -> None:
+    chi, dan, _, fay, _, ana = await elect_with_affiliation_limit(world)
+    await send_ok(dan, "/member leave")
+    inbox = await read_reply(chi, "/inbox")
     assert "dan has vacated a seat. It has been offered to fay" in inbox
     assert "ana" not in inbox.split()
-    await refuse(ana, "/election stand P-2")
-    assert "offered a vacant seat" in await refuse(chi, '/member remove @fay "I prefer Ana"')
-    await fay.says("/inbox")
+    await send_rejected(ana, "/election stand P-2")
+    assert "offered a vacant seat" in await send_rejected(chi, '/member remove @fay "I prefer Ana"')
+    await fay.send("/inbox")
     assert (
-        await fay.presses("Accept")
-    ).post() == "fay has filled a vacant seat as facilitator until Sun 31 Dec 2028."
-    await dan.says("/undo")
+        await fay.click("Accept")
+    ).get_post() == "fay has filled a vacant seat as facilitator until Sun 31 Dec 2028."
+    await dan.send("/undo")
     assert await list_holders(world, Role.FACILITATOR) == {"eve", "fay", "gus"}
-    assert "Only a vote" in await refuse(chi, "/member role @fay member")
+    assert "Only a vote" in await send_rejected(chi, "/member role @fay member")
 
 
-async def test_resignation_and_vacancy(world: World) -> None:
-    *_, fay, gus, ana = await three_of_acme_lead(world)
-    await accept(gus, "/member role @gus member")
-    await refuse(fay, "/election stand P-2")
-    await accept(ana, "/election stand P-2")
-    shown = await read(gus, "/member show @ana")
+async def test_vacancy_skips_a_runner_up_over_the_affiliation_limit(world: World) -> None:
+    *_, fay, gus, ana = await elect_with_affiliation_limit(world)
+    await send_ok(gus, "/member role @gus member")
+    await send_rejected(fay, "/election stand P-2")
+    await send_ok(ana, "/election stand P-2")
+    shown = await read_reply(gus, "/member show @ana")
     assert "Facilitator." in shown
     assert "Last day of the term: Sun 31 Dec 2028." in shown
 
 
 @pytest.mark.parametrize("answer", ["decline", "none"])
-async def test_the_next_is_asked_after_a_refusal_or_14_days(world: World, answer: str) -> None:
-    _, dan, _, fay, _, ana = await three_of_acme_lead(world)
-    await accept(dan, "/member resign")
-    await world.passes(days=14, minutes=-1)
-    assert "vacant" not in await read(ana, "/inbox")
+async def test_vacancy_moves_on_after_a_decline_or_14_days(world: World, answer: str) -> None:
+    _, dan, _, fay, _, ana = await elect_with_affiliation_limit(world)
+    await send_ok(dan, "/member resign")
+    await world.advance(days=14, minutes=-1)
+    assert "vacant" not in await read_reply(ana, "/inbox")
     if answer == "decline":
-        await accept(fay, "/election withdraw P-2")
+        await send_ok(fay, "/election withdraw P-2")
     else:
-        await world.passes(minutes=1)
-    await refuse(fay, "/election stand P-2")
-    assert "A seat is vacant" in await read(ana, "/inbox")
+        await world.advance(minutes=1)
+    await send_rejected(fay, "/election stand P-2")
+    assert "A seat is vacant" in await read_reply(ana, "/inbox")
 
 
-async def test_two_vacancies_are_offered_at_once_within_the_limit(world: World) -> None:
-    _, dan, _, fay, gus, ana = await three_of_acme_lead(world)
-    await accept(gus, "/member resign")
-    await accept(dan, "/member resign")
-    await accept(fay, "/election stand P-2")
-    await accept(ana, "/election stand P-2")
+async def test_two_vacancies_are_offered_at_once_within_the_affiliation_limit(world: World) -> None:
+    _, dan, _, fay, gus, ana = await elect_with_affiliation_limit(world)
+    await send_ok(gus, "/member resign")
+    await send_ok(dan, "/member resign")
+    await send_ok(fay, "/election stand P-2")
+    await send_ok(ana, "/election stand P-2")
     assert await list_holders(world, Role.FACILITATOR) == {"ana", "eve", "fay"}
 
 
-async def test_an_offer_ends_if_the_holder_returns(world: World) -> None:
-    ana, *_, fay, gus = await with_elected(world, "facilitator")
-    await accept(gus, "/member leave")
-    await accept(gus, "/undo")
-    await refuse(fay, "/election stand P-3")
-    assert "Only a vote" in await refuse(ana, "/member role @gus member")
+async def test_vacancy_offer_ends_if_the_holder_returns(world: World) -> None:
+    ana, *_, fay, gus = await create_group_with_elected(world, "facilitator")
+    await send_ok(gus, "/member leave")
+    await send_ok(gus, "/undo")
+    await send_rejected(fay, "/election stand P-3")
+    assert "Only a vote" in await send_rejected(ana, "/member role @gus member")
 
 
-async def test_the_count_of_25_candidates_fits_every_platform(world: World) -> None:
-    ana, *others = people = await established(world)
+async def test_count_of_25_candidates_fits_every_platform(world: World) -> None:
+    ana, *others = people = await create_steering_group(world)
     names = [f"candidate-with-a-long-name-{number}" for number in range(25)]
-    await accept(ana, f"/member add {' '.join(f'@{name}' for name in names)} role:observer")
+    await send_ok(ana, f"/member add {' '.join(f'@{name}' for name in names)} role:observer")
     await open_nominations(ana, role="facilitator")
-    await in_a_row(world, ((world.person(name), "/election stand P-2") for name in names))
-    await finish(world)
-    await cast("P-3", " > ".join(names), *people)
-    await finish(world)
-    details = await read(others[0], "/poll show P-3")
+    await send_batch(world, ((world.get_actor(name), "/election stand P-2") for name in names))
+    await advance_past_poll(world)
+    await cast_ballots("P-3", " > ".join(names), *people)
+    await advance_past_poll(world)
+    details = await read_reply(others[0], "/poll show P-3")
     assert details.count(f"{names[0]} beats") == 24
     assert "255 more pairs are on the web page" in details

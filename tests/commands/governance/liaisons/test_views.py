@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-from tests.support.expected_views import as_in_book
+from tests.support.expected_views import assert_matches_view
 from tests.support.harness import World
-from tests.support.scenarios.liaisons import TEAM, does, family
-from tests.support.scenarios.pending_items import waiting
+from tests.support.scenarios.liaisons import TEAM, create_council_with_subgroup, send_accepted
+from tests.support.scenarios.pending_items import get_pending_item
 
 TEXT = "Propose rules for closed names"
 
 
-async def test_what_is_asked(world: World) -> None:
-    ana, _, dan, _ = await family(world)
-    await does(ana, f'/action "{TEXT}" who:"Drafting team" due:friday')
+async def test_directed_and_open_requests_match_expected_views(world: World) -> None:
+    ana, _, dan, _ = await create_council_with_subgroup(world)
+    await send_accepted(ana, f'/action "{TEXT}" who:"Drafting team" due:friday')
     inbox_item, values = (
-        await waiting(world, dan, TEXT),
+        await get_pending_item(world, dan, TEXT),
         {"group": "Council", "text": TEXT, "due": "Fri 4 Dec"},
     )
-    as_in_book("asked", inbox_item, change={"**Council": "Drafting team: **Council"}, **values)
-    await does(ana, f'/action "{TEXT}" who:anybody due:friday')
-    as_in_book("offered", world.card("I do it", TEAM), change={}, id="Q-2", **values)
+    assert_matches_view("asked", inbox_item, replacements={"**Council": "Drafting team: **Council"}, **values)
+    await send_accepted(ana, f'/action "{TEXT}" who:anybody due:friday')
+    assert_matches_view("offered", world.get_message("I do it", TEAM), replacements={}, id="Q-2", **values)

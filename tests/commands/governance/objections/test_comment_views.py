@@ -2,34 +2,34 @@
 
 from __future__ import annotations
 
-from tests.support.expected_views import as_in_book
+from tests.support.expected_views import assert_matches_view
 from tests.support.harness import Actor, World
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, create_group_with
 
 DRAFT = "The second draft of the style guide"
-COLOURS = "Colours need names."
+COMMENT_TEXT = "Colours need names."
 
 
-async def asked(world: World) -> tuple[Actor, Actor, Actor]:
+async def open_comment_period(world: World) -> tuple[Actor, Actor, Actor]:
     """Open P-1 for public comment. Ana is the proposer, Ben is a member, and Zoe is not."""
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
-    assert (await ana.says("/group set public:yes")).ok
-    await world.passes(hours=48)
-    response = await ana.says(f'/call "{DRAFT}" asks:comments text:"1. Use few colours." closes:"in 7 days"')
+    ana, ben = await create_group_with(world, ana=GOVERNMENT, ben=CIVIL)
+    assert (await ana.send("/group set public:yes")).ok
+    await world.advance(hours=48)
+    response = await ana.send(f'/call "{DRAFT}" asks:comments text:"1. Use few colours." closes:"in 7 days"')
     assert response.ok, response.text
-    return ana, ben, world.person("zoe")
+    return ana, ben, world.get_actor("zoe")
 
 
-async def test_everybody_comments(world: World) -> None:
-    ana, ben, zoe = await asked(world)
-    await ben.presses("Comment", on="P-1")
-    as_in_book("comment-window", world.answer, proposal=DRAFT)
-    assert (await ben.says(f'/comment P-1 "{COLOURS}"')).ok
-    assert (await zoe.says('/comment P-1 "It is short" opinion:good')).ok
-    assert (await ana.says('/objection answer O-1 "Section 2 has them now." changes')).ok
-    as_in_book(
+async def test_comment_form_and_card_match_expected_views(world: World) -> None:
+    ana, ben, zoe = await open_comment_period(world)
+    await ben.click("Comment", on="P-1")
+    assert_matches_view("comment-window", world.last_response, proposal=DRAFT)
+    assert (await ben.send(f'/comment P-1 "{COMMENT_TEXT}"')).ok
+    assert (await zoe.send('/comment P-1 "It is short" opinion:good')).ok
+    assert (await ana.send('/objection answer O-1 "Section 2 has them now." changes')).ok
+    assert_matches_view(
         "comment-card",
-        world.card("P-1"),
+        world.get_message("P-1"),
         proposal=DRAFT,
         closes="Thu 10 Dec, 09:00",
         n=2,
@@ -37,5 +37,5 @@ async def test_everybody_comments(world: World) -> None:
         page="here",
         name="ana",
         id="P-1",
-        change={"On the web: here. ": ""},  # No web server runs in this test.
+        replacements={"On the web: here. ": ""},  # No web server runs in this test.
     )

@@ -10,181 +10,206 @@ import pytest
 from bot.errors import ErrorCode
 from bot.models.interactions import Reply
 from storage.objections import objections
-from tests.support.harness import Actor, World, text_of
-from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, at_once, entries, facts, seated
-from tests.support.snapshot import played_once
+from tests.support.harness import Actor, World, format_response
+from tests.support.scenarios.poll_group import (
+    CIVIL,
+    GOVERNMENT,
+    PRIVATE,
+    create_group_with,
+    list_audit_facts,
+    list_audit_kinds,
+    send_before_jobs,
+)
+from tests.support.snapshot import cached_setup
 
-OBJECTS = '/object P-1 "It leaves out the islands"'
+OBJECT_COMMAND = '/object P-1 "It leaves out the islands"'
 
 
-@played_once
-async def five(world: World, asked: str = '/poll open "Adopt?" method:consent') -> list[Actor]:
+@cached_setup
+async def open_poll_with_five_members(
+    world: World, command: str = '/poll open "Adopt?" method:consent'
+) -> list[Actor]:
     """Open Ana's poll P-1. Ana is the coordinator, Ben a facilitator, and Cleo, Dan and Eve are members."""
-    actors = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL, eve=CIVIL)
-    assert (await actors[0].says("/member role @ben facilitator")).ok
-    response = await actors[0].says(asked)
+    actors = await create_group_with(
+        world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL, eve=CIVIL
+    )
+    assert (await actors[0].send("/member role @ben facilitator")).ok
+    response = await actors[0].send(command)
     assert response.ok, response.text
     return actors
 
 
-def result(world: World) -> str:
-    return text_of(Reply(world.card("P-1").blocks))
+def read_poll_card(world: World) -> str:
+    return format_response(Reply(world.get_message("P-1").blocks))
 
 
-@played_once
-async def objected(world: World) -> list[Actor]:
+@cached_setup
+async def raise_first_objection(world: World) -> list[Actor]:
     """Open the poll and let Cleo raise objection O-1."""
-    _, _, cleo, *_ = actors = await five(world)
-    assert (await cleo.says(OBJECTS)).ok
+    _, _, cleo, *_ = actors = await open_poll_with_five_members(world)
+    assert (await cleo.send(OBJECT_COMMAND)).ok
     return actors
 
 
 # Effect on the poll
 
 
-async def test_an_objection_is_a_vote_and_stops_the_poll_while_it_is_open(world: World) -> None:
-    ana, _, cleo, *_ = await five(world)
-    await ana.says("/vote P-1 agree")
-    await cleo.says(OBJECTS)
-    assert await entries(world, "O-1") == ["objection.raised"], "written down once"
-    assert "ballot.cast" in (await entries(world, "P-1"))[-1:], "objecting is taking part"
-    await ana.says('/object O-1 answer "Section 2 names them" changes')
-    await world.passes(days=7)
-    assert "Did not pass. 1 agreed, but 1 objection is open." in result(world)
-    assert (await facts(world, "poll.closed"))[0]["objections"] == {"standing": ["O-1"], "settled": []}
+async def test_open_objection_counts_as_a_vote_and_blocks_the_poll(world: World) -> None:
+    ana, _, cleo, *_ = await open_poll_with_five_members(world)
+    await ana.send("/vote P-1 agree")
+    await cleo.send(OBJECT_COMMAND)
+    assert await list_audit_kinds(world, "O-1") == ["objection.raised"], "written down once"
+    assert "ballot.cast" in (await list_audit_kinds(world, "P-1"))[-1:], "objecting is taking part"
+    await ana.send('/object O-1 answer "Section 2 names them" changes')
+    await world.advance(days=7)
+    assert "Did not pass. 1 agreed, but 1 objection is open." in read_poll_card(world)
+    assert (await list_audit_facts(world, "poll.closed"))[0]["objections"] == {
+        "standing": ["O-1"],
+        "settled": [],
+    }
 
 
-async def test_once_it_is_resolved_the_poll_passes(world: World) -> None:
-    ana, _, cleo, *_ = await five(world)
-    await ana.says("/vote P-1 agree")
-    await cleo.says(OBJECTS)
-    await ana.says('/object O-1 answer "Section 2 names them" changes')
-    await world.restarts()
-    await cleo.says("/object O-1 resolved")
-    await cleo.presses("Agree")
-    await world.passes(days=7)
-    assert "Passed. 2 agreed. 1 objection was resolved." in result(world)
-    assert "fit together" in (await cleo.says("/record verify")).text
+async def test_poll_passes_once_the_objection_is_resolved(world: World) -> None:
+    ana, _, cleo, *_ = await open_poll_with_five_members(world)
+    await ana.send("/vote P-1 agree")
+    await cleo.send(OBJECT_COMMAND)
+    await ana.send('/object O-1 answer "Section 2 names them" changes')
+    await world.restart()
+    await cleo.send("/object O-1 resolved")
+    await cleo.click("Agree")
+    await world.advance(days=7)
+    assert "Passed. 2 agreed. 1 objection was resolved." in read_poll_card(world)
+    assert "fit together" in (await cleo.send("/record verify")).text
 
 
-async def test_the_same_words_after_an_answer_keep_the_objection(world: World) -> None:
-    ana, _, cleo, *_ = await objected(world)
-    await ana.says('/object O-1 answer "Section 2 names them" changes')
-    assert (await cleo.says(OBJECTS)).text.startswith("Your objection stays open.")
-    assert (await cleo.says(OBJECTS)).text == "Nothing was changed."
-    assert await entries(world, "O-1") == ["objection.raised", "objection.answered", "objection.kept"]
+async def test_repeating_an_objection_after_a_response_maintains_it(world: World) -> None:
+    ana, _, cleo, *_ = await raise_first_objection(world)
+    await ana.send('/object O-1 answer "Section 2 names them" changes')
+    assert (await cleo.send(OBJECT_COMMAND)).text.startswith("Your objection stays open.")
+    assert (await cleo.send(OBJECT_COMMAND)).text == "Nothing was changed."
+    assert await list_audit_kinds(world, "O-1") == [
+        "objection.raised",
+        "objection.answered",
+        "objection.kept",
+    ]
 
 
-async def test_who_promised_a_change_is_told_until_the_proposal_is_edited(world: World) -> None:
-    ana, _, cleo, *_ = await objected(world)
-    await ana.says('/object O-1 answer "I shall name them." changes')
-    await cleo.says("/object O-1 resolved")
+async def test_promised_change_stays_in_the_inbox_until_the_proposal_is_edited(world: World) -> None:
+    ana, _, cleo, *_ = await raise_first_objection(world)
+    await ana.send('/object O-1 answer "I shall name them." changes')
+    await cleo.send("/object O-1 resolved")
     notice = "cleo agrees to your change. Please edit the proposal:"
-    assert [notice in text for text in (await world.passes(days=1)).told("ana")] == [True]
-    digest, message = (await world.passes(days=5)).told("ana")
+    assert [notice in text for text in (await world.advance(days=1)).list_dms("ana")] == [True]
+    digest, message = (await world.advance(days=5)).list_dms("ana")
     assert digest.startswith("Your week in Tea")
     assert "Adopt? Closes" in message, "her vote is missing, too"
     assert notice not in message, "that was told"
-    assert (await ana.says('/poll edit P-1 "Adopt section 2, with names?"')).ok
-    assert notice not in (await ana.whispers("/me")).text
+    assert (await ana.send('/poll edit P-1 "Adopt section 2, with names?"')).ok
+    assert notice not in (await ana.send_dm("/me")).text
 
 
-async def test_a_vote_to_object_has_its_objection_and_another_vote_withdraws_it(world: World) -> None:
-    _, _, cleo, *_ = await five(world)
-    response = await cleo.says('/vote P-1 object reason:"Islands!"')
+async def test_object_vote_raises_an_objection_and_another_vote_withdraws_it(world: World) -> None:
+    _, _, cleo, *_ = await open_poll_with_five_members(world)
+    response = await cleo.send('/vote P-1 object reason:"Islands!"')
     assert response.text == "Objection posted: “Islands!”\nana is asked to answer.\n[1] Withdraw\nAdopt?"
-    assert "Your objection is withdrawn." in (await cleo.says("/vote P-1 agree")).text
-    assert "Blocked" not in result(world)
-    await cleo.says('/object P-1 "Nor does it name the lakes"')
-    assert "cleo objects. Nor does it name the lakes" in result(world)
-    assert await entries(world, "O-1") == ["objection.raised", "objection.withdrawn", "objection.reworded"]
+    assert "Your objection is withdrawn." in (await cleo.send("/vote P-1 agree")).text
+    assert "Blocked" not in read_poll_card(world)
+    await cleo.send('/object P-1 "Nor does it name the lakes"')
+    assert "cleo objects. Nor does it name the lakes" in read_poll_card(world)
+    assert await list_audit_kinds(world, "O-1") == [
+        "objection.raised",
+        "objection.withdrawn",
+        "objection.reworded",
+    ]
 
 
-async def test_what_polls_read_of_them(world: World) -> None:
-    *_, dan, eve = await objected(world)
-    await dan.says("/object O-1 support")
-    await eve.says('/object P-1 "Too dear"')
-    summary = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
-    assert summary.standing == summary.unanswered == ("O-1", "O-2")
-    assert summary.latest is not None
-    assert (summary.latest.name, summary.latest.text) == ("eve", "Too dear")
-    assert len(summary.holders) == 3, "they never count as in favour"
-    await eve.says("/object O-2 withdraw")
-    summary = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
-    assert summary.standing == ("O-1",)
+async def test_summary_lists_open_objections_and_their_supporters(world: World) -> None:
+    *_, dan, eve = await raise_first_objection(world)
+    await dan.send("/object O-1 support")
+    await eve.send('/object P-1 "Too dear"')
+    summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
+    assert summary.open_ids == summary.unanswered_ids == ("O-1", "O-2")
+    assert summary.latest_open is not None
+    assert (summary.latest_open.name, summary.latest_open.text) == ("eve", "Too dear")
+    assert len(summary.objectors) == 3, "they never count as in favour"
+    await eve.send("/object O-2 withdraw")
+    summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
+    assert summary.open_ids == ("O-1",)
 
 
-async def test_in_a_vote_it_counts_as_no_and_votes_decide(world: World) -> None:
-    ana, ben, cleo, *_ = await five(world, '/poll open "Adopt?" method:vote')
-    assert "It counts as no, unless you vote." in (await cleo.says(OBJECTS)).text
-    assert "cleo objects. It leaves out the islands" in result(world)
+async def test_objection_counts_as_no_in_a_majority_vote(world: World) -> None:
+    ana, ben, cleo, *_ = await open_poll_with_five_members(world, '/poll open "Adopt?" method:vote')
+    assert "It counts as no, unless you vote." in (await cleo.send(OBJECT_COMMAND)).text
+    assert "cleo objects. It leaves out the islands" in read_poll_card(world)
     for actor in (ana, ben):
-        await actor.says("/vote P-1 yes")
-    await world.passes(days=7)
-    assert "Passed. Yes: 2. No: 1." in result(world)
+        await actor.send("/vote P-1 yes")
+    await world.advance(days=7)
+    assert "Passed. Yes: 2. No: 1." in read_poll_card(world)
 
 
-async def test_a_comment_never_blocks(world: World) -> None:
-    ana, _, cleo, *_ = await five(world)
-    zoe = world.person("zoe")
-    assert "Only members can object." in (await zoe.says(OBJECTS)).text
-    await zoe.says("/member join government role:observer")
-    assert "you can add a comment" in (await zoe.says(OBJECTS)).text, "observers cannot vote"
-    response = await zoe.says('/object P-1 "It is long" kind:concern')
+async def test_comment_never_blocks(world: World) -> None:
+    ana, _, cleo, *_ = await open_poll_with_five_members(world)
+    zoe = world.get_actor("zoe")
+    assert "Only members can object." in (await zoe.send(OBJECT_COMMAND)).text
+    await zoe.send("/member join government role:observer")
+    assert "you can add a comment" in (await zoe.send(OBJECT_COMMAND)).text, "observers cannot vote"
+    response = await zoe.send('/object P-1 "It is long" kind:concern')
     assert response.text.startswith(
         "Comment posted: “It is long”\nana is asked to answer.\nIt does not block."
     )
-    assert "comment" not in result(world)
-    assert "A comment does not block" in (await ana.says('/object O-1 overrule "No"')).text
-    await cleo.says("/vote P-1 agree")
-    await world.passes(days=7)
-    assert "Passed." in result(world)
+    assert "comment" not in read_poll_card(world)
+    assert "A comment does not block" in (await ana.send('/object O-1 overrule "No"')).text
+    await cleo.send("/vote P-1 agree")
+    await world.advance(days=7)
+    assert "Passed." in read_poll_card(world)
 
 
 # Late objections
 
 
-async def test_an_objection_in_the_last_day_gives_more_time_once(world: World) -> None:
-    ana, _, cleo, dan, _ = await five(world)
-    await world.passes(days=6, hours=20)
-    assert (await cleo.says(OBJECTS)).ok
-    assert "later than planned: there is a new objection." in result(world)
+async def test_objection_on_the_last_day_extends_the_poll_once(world: World) -> None:
+    ana, _, cleo, dan, _ = await open_poll_with_five_members(world)
+    await world.advance(days=6, hours=20)
+    assert (await cleo.send(OBJECT_COMMAND)).ok
+    assert "later than planned: there is a new objection." in read_poll_card(world)
     closes = world.now + timedelta(hours=48)
-    assert [entry["closes"] for entry in await facts(world, "poll.put-off")] == [
+    assert [entry["closes"] for entry in await list_audit_facts(world, "poll.put-off")] == [
         f"{closes:%Y-%m-%dT%H:%M}:00.000000Z"
     ]
-    await ana.says('/object O-1 answer "Page 2" stays')
-    await cleo.says("/object O-1 resolved")
-    await world.passes(hours=47)
-    await dan.says('/object P-1 "Too dear"')
-    await world.passes(hours=1)
-    assert "Did not pass." in result(world), "it moves once"
+    await ana.send('/object O-1 answer "Page 2" stays')
+    await cleo.send("/object O-1 resolved")
+    await world.advance(hours=47)
+    await dan.send('/object P-1 "Too dear"')
+    await world.advance(hours=1)
+    assert "Did not pass." in read_poll_card(world), "it moves once"
 
 
-async def test_published_rules_can_forbid_that(world: World) -> None:
-    ana, *_ = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
-    await ana.says("/group charter propose alac-no-objection")
-    await ana.says('/call "Adopt?"')
-    await world.passes(days=6, hours=20)
-    assert (await world.person("cleo").says(OBJECTS)).ok
-    assert await facts(world, "poll.put-off") == []
-    await world.passes(hours=4)
-    assert "Did not pass." in result(world)
+async def test_charter_can_disable_the_extension(world: World) -> None:
+    ana, *_ = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE)
+    await ana.send("/group charter propose alac-no-objection")
+    await ana.send('/call "Adopt?"')
+    await world.advance(days=6, hours=20)
+    assert (await world.get_actor("cleo").send(OBJECT_COMMAND)).ok
+    assert await list_audit_facts(world, "poll.put-off") == []
+    await world.advance(hours=4)
+    assert "Did not pass." in read_poll_card(world)
 
 
-async def test_at_the_instant_of_the_close_it_is_too_late(world: World) -> None:
-    *_, dan, _ = await objected(world)
+async def test_objection_at_the_closing_time_is_too_late(world: World) -> None:
+    *_, dan, _ = await raise_first_objection(world)
     closes = world.now.replace(day=8)
     for line in ('/object P-1 "No"', "/object O-1 support"):
-        assert "Too late: this poll closed" in text_of(await at_once(world, closes, dan, line))
+        assert "Too late: this poll closed" in format_response(
+            await send_before_jobs(world, closes, dan, line)
+        )
 
 
 # Permissions
 
 
-async def test_who_answers_resolves_and_overrules(world: World) -> None:
-    ana, ben, cleo, dan, eve = await objected(world)
-    await dan.says("/object O-1 support")
+async def test_responding_resolving_and_overruling_check_permissions(world: World) -> None:
+    ana, ben, cleo, dan, eve = await raise_first_objection(world)
+    await dan.send("/object O-1 support")
     for actor, line in (
         (cleo, '/object O-1 answer "No" stays'),
         (eve, '/object O-1 answer "No" stays'),
@@ -192,35 +217,35 @@ async def test_who_answers_resolves_and_overrules(world: World) -> None:
         (eve, "/object O-1 withdraw"),
         (ana, '/object O-1 overrule "No"'),
     ):
-        response = await actor.says(line)
-        assert response.why is ErrorCode.NOT_ALLOWED, (line, response.text)
-    assert "Only ana or a facilitator can answer" in (await eve.says('/object O-1 answer "No" stays')).text
-    await ana.says("/member role @dan facilitator")
-    response = await dan.says('/object O-1 overrule "No"')
+        response = await actor.send(line)
+        assert response.error_code is ErrorCode.NOT_ALLOWED, (line, response.text)
+    assert "Only ana or a facilitator can answer" in (await eve.send('/object O-1 answer "No" stays')).text
+    await ana.send("/member role @dan facilitator")
+    response = await dan.send('/object O-1 overrule "No"')
     assert response.text == "Only a neutral facilitator can overrule it. You supported an objection."
-    assert (await ben.says('/object O-1 overrule "Page 4"')).ok
-    response = await cleo.says('/object P-1 "But the islands"')
+    assert (await ben.send('/object O-1 overrule "Page 4"')).ok
+    response = await cleo.send('/object P-1 "But the islands"')
     assert response.text == "ben overruled your objection. You can add a comment.\n[1] Add a comment"
-    response = await cleo.says('/vote P-1 object "But the islands"')
+    response = await cleo.send('/vote P-1 object "But the islands"')
     assert response.text == "ben overruled your objection, so it does not block.\n[1] Withdraw\nAdopt?"
 
 
-async def test_a_facilitator_answers_for_who_objects_to_their_own_question(world: World) -> None:
-    ana, ben, cleo, *_ = await five(world)
-    await ana.says(OBJECTS)
-    await ana.says('/poll open "Print it?" method:consent')
-    await cleo.says('/object P-2 "Too dear"')
-    inbox = (await ben.whispers("/inbox")).text
+async def test_facilitator_responds_when_the_proposer_objects(world: World) -> None:
+    ana, ben, cleo, *_ = await open_poll_with_five_members(world)
+    await ana.send(OBJECT_COMMAND)
+    await ana.send('/poll open "Print it?" method:consent')
+    await cleo.send('/object P-2 "Too dear"')
+    inbox = (await ben.send_dm("/inbox")).text
     assert "ana objects to “Adopt?”" in inbox
     assert "cleo objects" not in inbox, "that is for Ana to answer"
 
 
-async def test_each_sees_the_buttons_of_what_they_can_do(world: World) -> None:
-    actors = await five(world)
+async def test_buttons_match_each_members_permissions(world: World) -> None:
+    actors = await open_poll_with_five_members(world)
     ana, ben, cleo, dan, _ = actors
-    await cleo.says(OBJECTS)
+    await cleo.send(OBJECT_COMMAND)
     seen = {
-        actor.name: (await actor.says("/object O-1")).text.splitlines()[-1] for actor in (ana, ben, cleo, dan)
+        actor.name: (await actor.send("/object O-1")).text.splitlines()[-1] for actor in (ana, ben, cleo, dan)
     }
     assert seen == {
         "ana": "[1] Answer  [2] Support",
@@ -230,117 +255,121 @@ async def test_each_sees_the_buttons_of_what_they_can_do(world: World) -> None:
     }
 
 
-async def test_who_supports_hears_that_nobody_objects_any_more(world: World) -> None:
-    _, _, cleo, dan, _ = await objected(world)
-    await dan.says("/object O-1 support")
-    await cleo.says("/object O-1 withdraw")
-    assert "cleo no longer objects." in (await dan.whispers("/me")).text
+async def test_supporter_is_notified_of_a_withdrawal(world: World) -> None:
+    _, _, cleo, dan, _ = await raise_first_objection(world)
+    await dan.send("/object O-1 support")
+    await cleo.send("/object O-1 withdraw")
+    assert "cleo no longer objects." in (await dan.send_dm("/me")).text
 
 
-async def test_it_stands_in_the_daily_message_and_in_the_digest(world: World) -> None:
-    ana, *_ = await objected(world)
-    response = await world.passes(days=1)
-    assert any("cleo objects to “Adopt?”" in text for text in response.told("ana"))
-    response = await world.passes(days=5)
-    assert any("cleo waits for an answer to an objection: Adopt?" in text for text in response.told("ana"))
-    response = await ana.says('/object O-1 answer "Page 2" stays')
-    messages = (*response.told("cleo"), *(await world.passes(hours=1)).told("cleo"))
+async def test_objection_appears_in_the_daily_message_and_the_digest(world: World) -> None:
+    ana, *_ = await raise_first_objection(world)
+    response = await world.advance(days=1)
+    assert any("cleo objects to “Adopt?”" in text for text in response.list_dms("ana"))
+    response = await world.advance(days=5)
+    assert any(
+        "cleo waits for an answer to an objection: Adopt?" in text for text in response.list_dms("ana")
+    )
+    response = await ana.send('/object O-1 answer "Page 2" stays')
+    messages = (*response.list_dms("cleo"), *(await world.advance(hours=1)).list_dms("cleo"))
     assert any("ana answered your objection: Page 2" in text for text in messages), (
         "at once: it closes tomorrow"
     )
 
 
-async def test_who_left_can_object_again_once_they_are_back(world: World) -> None:
-    _, _, cleo, *_ = await five(world)
-    await cleo.says("/member leave")
-    assert not (await cleo.says(OBJECTS)).ok
-    assert (await cleo.says("/join private sector")).ok
-    assert (await cleo.says(OBJECTS)).ok
-    assert (await cleo.says("/object O-1 withdraw")).ok
+async def test_member_can_object_after_rejoining(world: World) -> None:
+    _, _, cleo, *_ = await open_poll_with_five_members(world)
+    await cleo.send("/member leave")
+    assert not (await cleo.send(OBJECT_COMMAND)).ok
+    assert (await cleo.send("/join private sector")).ok
+    assert (await cleo.send(OBJECT_COMMAND)).ok
+    assert (await cleo.send("/object O-1 withdraw")).ok
 
 
 @pytest.mark.parametrize("line", ["answer No stays", "support", "resolved", "withdraw", "overrule No"])
-async def test_what_is_settled_stays_so(world: World, line: str) -> None:
-    _, ben, cleo, *_ = await objected(world)
-    await cleo.says("/object O-1 withdraw")
-    assert (await ben.says(f"/object O-1 {line}")).text == "This objection is settled: withdrawn."
+async def test_settled_objection_cannot_be_changed(world: World, line: str) -> None:
+    _, ben, cleo, *_ = await raise_first_objection(world)
+    await cleo.send("/object O-1 withdraw")
+    assert (await ben.send(f"/object O-1 {line}")).text == "This objection is settled: withdrawn."
 
 
-async def test_the_same_objection_to_a_changed_question_is_a_new_vote(world: World) -> None:
-    ana, _, cleo, *_ = await objected(world)
-    assert (await ana.says('/poll P-1 edit "Adopt the second draft?"')).ok
-    assert (await cleo.says(OBJECTS)).text.startswith("Objection posted")
-    assert (await cleo.says(OBJECTS)).text == "Nothing was changed."
+async def test_repeating_an_objection_after_an_edit_is_a_new_vote(world: World) -> None:
+    ana, _, cleo, *_ = await raise_first_objection(world)
+    assert (await ana.send('/poll P-1 edit "Adopt the second draft?"')).ok
+    assert (await cleo.send(OBJECT_COMMAND)).text.startswith("Objection posted")
+    assert (await cleo.send(OBJECT_COMMAND)).text == "Nothing was changed."
 
 
-async def test_an_objection_is_found_by_its_poll(world: World) -> None:
-    ana, ben, cleo, *_ = await objected(world)
-    await ben.says('/object P-1 "Too long"')
-    response = await ana.says('/objection P-1 answer "Page 2" stays')
+async def test_objection_can_be_looked_up_by_its_poll(world: World) -> None:
+    ana, ben, cleo, *_ = await raise_first_objection(world)
+    await ben.send('/object P-1 "Too long"')
+    response = await ana.send('/objection P-1 answer "Page 2" stays')
     assert response.text.startswith("Which one do you mean?")
-    assert (await cleo.says("/object P-1 withdraw")).text.startswith("Withdrawn.")
-    assert (await ana.says('/objection P-1 answer "Page 2" stays')).text.startswith("Answer sent: “Page 2”")
+    assert (await cleo.send("/object P-1 withdraw")).text.startswith("Withdrawn.")
+    assert (await ana.send('/objection P-1 answer "Page 2" stays')).text.startswith("Answer sent: “Page 2”")
 
 
-async def test_typed_alone_it_offers_the_open_proposals(world: World) -> None:
-    _, _, cleo, *_ = await five(world)
-    assert "Adopt?" in (await cleo.says("/object")).text
-    await cleo.presses("Adopt?")
-    assert "Object to P-1" in text_of(world.answer)
+async def test_bare_command_offers_the_open_proposals(world: World) -> None:
+    _, _, cleo, *_ = await open_poll_with_five_members(world)
+    assert "Adopt?" in (await cleo.send("/object")).text
+    await cleo.click("Adopt?")
+    assert "Object to P-1" in format_response(world.last_response)
 
 
 # Invariants
 
 
-async def test_the_words_are_beside_the_record_and_not_in_it(world: World) -> None:
-    _, _, cleo, *_ = await objected(world)
-    assert await facts(world, "objection.raised") == [{"poll": "P-1", "kind": "objection"}]
-    await cleo.whispers("/privacy erase sure:yes")
-    assert "islands" not in result(world)
+async def test_objection_text_is_kept_out_of_the_audit_entry(world: World) -> None:
+    _, _, cleo, *_ = await raise_first_objection(world)
+    assert await list_audit_facts(world, "objection.raised") == [{"poll": "P-1", "kind": "objection"}]
+    await cleo.send_dm("/privacy erase sure:yes")
+    assert "islands" not in read_poll_card(world)
 
 
-async def test_an_objection_of_another_group_is_none(world: World) -> None:
-    _, _, cleo, *_ = await objected(world)
-    await cleo.says('/group create "Coffee"', "#side")
-    assert (await cleo.says("/objection show O-1", "#side")).why is ErrorCode.NOT_FOUND
+async def test_objection_of_another_group_is_not_found(world: World) -> None:
+    _, _, cleo, *_ = await raise_first_objection(world)
+    await cleo.send('/group create "Coffee"', "#side")
+    assert (await cleo.send("/objection show O-1", "#side")).error_code is ErrorCode.NOT_FOUND
 
 
-async def test_many_object_at_once(world: World) -> None:
-    actors = await five(world)
-    responses = await asyncio.gather(*(world.sends(actor.request(OBJECTS)) for actor in actors))
+async def test_concurrent_objections_are_all_stored(world: World) -> None:
+    actors = await open_poll_with_five_members(world)
+    responses = await asyncio.gather(
+        *(world.dispatch(actor.make_request(OBJECT_COMMAND)) for actor in actors)
+    )
     assert all(isinstance(response, Reply) and response.accepted for response in responses)
-    summary = await world.reads(lambda tx: objections.summarize_objections(tx, 1))
-    assert len(summary.standing) == 5
+    summary = await world.read_db(lambda tx: objections.summarize_objections(tx, 1))
+    assert len(summary.open_ids) == 5
 
 
-async def test_who_supports_an_open_objection_has_taken_part(world: World) -> None:
-    ana, ben, cleo, dan, eve = await objected(world)
-    response = await dan.says("/object O-1 support")
-    assert "2 of 5 voted" in response.post()
-    assert (await dan.says("/vote")).text.startswith("No poll waits for your vote.")
+async def test_supporting_an_open_objection_counts_towards_turnout(world: World) -> None:
+    ana, ben, cleo, dan, eve = await raise_first_objection(world)
+    response = await dan.send("/object O-1 support")
+    assert "2 of 5 voted" in response.get_post()
+    assert (await dan.send("/vote")).text.startswith("No poll waits for your vote.")
     for actor in (ana, ben, eve):
-        await actor.says("/vote P-1 agree")
-    assert (await ana.says("/poll P-1 close")).text.startswith("An objection is open."), "nobody is missing"
-    assert "Close now" not in (await ana.says("/inbox")).text
-    await cleo.says("/object O-1 withdraw")
-    assert "Adopt?" in (await dan.says("/vote")).text, "now Dan is asked again"
+        await actor.send("/vote P-1 agree")
+    assert (await ana.send("/poll P-1 close")).text.startswith("An objection is open."), "nobody is missing"
+    assert "Close now" not in (await ana.send("/inbox")).text
+    await cleo.send("/object O-1 withdraw")
+    assert "Adopt?" in (await dan.send("/vote")).text, "now Dan is asked again"
 
 
-async def test_a_withdrawn_objection_is_no_vote_any_more(world: World) -> None:
-    ana, _, cleo, *_ = await five(world)
-    await ana.says("/vote P-1 agree")
-    await cleo.says(OBJECTS)
-    response = await cleo.says("/object O-1 withdraw")
+async def test_withdrawn_objection_no_longer_counts_as_a_vote(world: World) -> None:
+    ana, _, cleo, *_ = await open_poll_with_five_members(world)
+    await ana.send("/vote P-1 agree")
+    await cleo.send(OBJECT_COMMAND)
+    response = await cleo.send("/object O-1 withdraw")
     assert response.text == "Withdrawn.\nIt leaves out the islands\n[1] Agree  [2] Stand aside  [3] Undo"
-    assert "1 of 5 voted" in response.post()
-    await world.passes(days=7)
-    assert "object" not in (await ana.says("/poll P-1 votes")).text
+    assert "1 of 5 voted" in response.get_post()
+    await world.advance(days=7)
+    assert "object" not in (await ana.send("/poll P-1 votes")).text
 
 
-async def test_an_overruled_objection_is_told_with_the_result(world: World) -> None:
-    ana, ben, cleo, *_ = await five(world)
-    await ana.says("/vote P-1 agree")
-    await cleo.says(OBJECTS)
-    await ben.says('/object O-1 overrule "Page 4 has them."')
-    await world.passes(days=7)
-    assert "Passed. 1 agreed. 1 objection was overruled." in result(world)
+async def test_result_mentions_an_overruled_objection(world: World) -> None:
+    ana, ben, cleo, *_ = await open_poll_with_five_members(world)
+    await ana.send("/vote P-1 agree")
+    await cleo.send(OBJECT_COMMAND)
+    await ben.send('/object O-1 overrule "Page 4 has them."')
+    await world.advance(days=7)
+    assert "Passed. 1 agreed. 1 objection was overruled." in read_poll_card(world)

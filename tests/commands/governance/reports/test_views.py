@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
-from tests.support.expected_views import as_in_book
+from tests.support.expected_views import assert_matches_view
 from tests.support.harness import World
-from tests.support.scenarios.adopted_report import RECOMMENDATIONS, UPDATES, adopted
+from tests.support.scenarios.adopted_report import RECOMMENDATIONS, UPDATES, adopt_report
 
 
-async def test_follow_up_and_report(world: World) -> None:
-    ana, ben, _ = await adopted(world, RECOMMENDATIONS)
-    await ana.says("/decision D-1")
-    await ana.presses("Follow-up")
-    as_in_book("follow-up-window", world.answer, proposal="Adopt the review")
-    await ana.says('/action "Draft it" @ben due:"10 december" decision:D-1.7')
-    await world.passes(days=7)
-    await ana.says(f'/decision status D-1 "{UPDATES[-1]}"')
-    as_in_book("follow-up", world.answer, proposal="Adopt the review", who="ben", late="Thu 10 Dec")
-    await world.passes(days=21)
-    await ben.says("/report last quarter")
-    as_in_book("report", world.answer, group="Tea")
-    await ana.says("/manage")
-    await ana.presses("Report")
-    as_in_book("report-settings", world.answer)
+async def test_status_and_report_match_expected_views(world: World) -> None:
+    ana, ben, _ = await adopt_report(world, RECOMMENDATIONS)
+    await ana.send("/decision D-1")
+    await ana.click("Follow-up")
+    assert_matches_view("follow-up-window", world.last_response, proposal="Adopt the review")
+    await ana.send('/action "Draft it" @ben due:"10 december" decision:D-1.7')
+    await world.advance(days=7)
+    await ana.send(f'/decision status D-1 "{UPDATES[-1]}"')
+    assert_matches_view(
+        "follow-up", world.last_response, proposal="Adopt the review", who="ben", late="Thu 10 Dec"
+    )
+    await world.advance(days=21)
+    await ben.send("/report last quarter")
+    assert_matches_view("report", world.last_response, group="Tea")
+    await ana.send("/manage")
+    await ana.click("Report")
+    assert_matches_view("report-settings", world.last_response)

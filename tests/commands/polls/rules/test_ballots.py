@@ -8,21 +8,21 @@ from hypothesis import strategies as st
 
 from bot.i18n import Text
 from bot.i18n.catalog import list_languages
-from bot.i18n.input_words import reading_in
+from bot.i18n.input_words import use_input_languages
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.polls.rules.ballots import list_choices, picks, read_choice, split_vote
+from commands.polls.rules.ballots import list_choices, parse_choice, split_choice, split_vote
 from commands.polls.rules.methods import ABSTAIN, NO, YES, VotingMethod
 from commands.polls.rules.options import (
-    BadOptions,
-    ChoiceFault,
+    ChoiceErrorCode,
     InvalidChoiceError,
-    OptionsFault,
-    check_options,
+    InvalidOptionsError,
+    OptionsErrorCode,
+    validate_options,
 )
 from commands.polls.rules.poll_rules import PollRules
-from commands.polls.views.labels import answers, format_button_label
-from tests.support.poll_cases import FIRST
+from commands.polls.views.labels import format_button_label, format_valid_inputs
+from tests.support.poll_cases import BASIC_METHODS
 from tests.support.strategies import CHARACTERS
 
 CITIES = ("Geneva, Switzerland", "Nairobi", "Montevidéo", "Northern route", "2 weeks", "20 days")
@@ -30,14 +30,15 @@ CITIES = ("Geneva, Switzerland", "Nairobi", "Montevidéo", "Northern route", "2 
 
 @pytest.mark.parametrize("language", list_languages())
 @pytest.mark.parametrize(
-    "method", [VotingMethod.VOTE, VotingMethod.CONSENT, VotingMethod.CALL, VotingMethod.ROUGH]
+    "method",
+    [VotingMethod.VOTE, VotingMethod.CONSENT, VotingMethod.CONSENSUS_CALL, VotingMethod.ROUGH_CONSENSUS],
 )
 def test_every_choice_parses_from_its_displayed_label(method: VotingMethod, language: str) -> None:
     for choice in list_choices(PollRules(method)):
-        for words in (answers((), (choice,)), format_button_label((), choice)):
+        for words in (format_valid_inputs((), (choice,)), format_button_label((), choice)):
             shown = format_text(Text("{words}", words=words), UserLocale(language, "UTC"), PlainMarkup())
-            with reading_in(language):
-                assert read_choice(PollRules(method), (), shown) == choice
+            with use_input_languages(language):
+                assert parse_choice(PollRules(method), (), shown) == choice
 
 
 @pytest.mark.parametrize(
@@ -64,8 +65,8 @@ def test_text_is_split_into_vote_and_reason(text: str, vote: str, reason: str) -
 def test_unrecognized_words_are_rejected(method: VotingMethod, text: str) -> None:
     """A "no" in a consent poll is not an objection, because an objection needs a reason."""
     with pytest.raises(InvalidChoiceError) as error:
-        read_choice(PollRules(method), (), text)
-    assert error.value.fault is ChoiceFault.UNKNOWN
+        parse_choice(PollRules(method), (), text)
+    assert error.value.code is ChoiceErrorCode.UNKNOWN
     assert error.value.candidates == list_choices(PollRules(method))
 
 
@@ -84,7 +85,7 @@ def test_unrecognized_words_are_rejected(method: VotingMethod, text: str) -> Non
     ],
 )
 def test_option_matches_by_label_or_number(text: str, choice: str) -> None:
-    assert read_choice(PollRules(VotingMethod.CHOICE), CITIES, text) == choice
+    assert parse_choice(PollRules(VotingMethod.CHOICE), CITIES, text) == choice
 
 
 LUNCH = ("🍕 Pizza", "Sushi 🍣", ":dumpling: Jiaozi", "2️⃣ sandwiches")
@@ -102,7 +103,7 @@ LUNCH = ("🍕 Pizza", "Sushi 🍣", ":dumpling: Jiaozi", "2️⃣ sandwiches")
     ],
 )
 def test_emoji_are_ignored_when_matching(text: str, choice: str) -> None:
-    assert read_choice(PollRules(VotingMethod.CHOICE), LUNCH, text) == choice
+    assert parse_choice(PollRules(VotingMethod.CHOICE), LUNCH, text) == choice
 
 
 @pytest.mark.parametrize(
@@ -115,20 +116,20 @@ def test_emoji_are_ignored_when_matching(text: str, choice: str) -> None:
     ],
 )
 def test_surrounding_punctuation_is_ignored(text: str, choice: str) -> None:
-    assert read_choice(PollRules(VotingMethod.CHOICE), LUNCH, text) == choice
+    assert parse_choice(PollRules(VotingMethod.CHOICE), LUNCH, text) == choice
 
 
 def test_options_may_differ_only_in_emoji() -> None:
     teams = ("🔴 Team", "🔵 Team", "👍", "👎")
-    check_options(teams)
-    assert [read_choice(PollRules(VotingMethod.CHOICE), teams, text) for text in teams] == [
+    validate_options(teams)
+    assert [parse_choice(PollRules(VotingMethod.CHOICE), teams, text) for text in teams] == [
         "#1",
         "#2",
         "#3",
         "#4",
     ]
     with pytest.raises(InvalidChoiceError) as error:
-        read_choice(PollRules(VotingMethod.CHOICE), teams, "team")
+        parse_choice(PollRules(VotingMethod.CHOICE), teams, "team")
     assert error.value.candidates == ("#1", "#2")
 
 
@@ -137,23 +138,23 @@ def test_options_may_differ_only_in_emoji() -> None:
     [
         (
             "no",
-            ChoiceFault.UNKNOWN,
+            ChoiceErrorCode.UNKNOWN,
             list_choices(PollRules(VotingMethod.CHOICE), CITIES),
         ),  # A prefix of "Northern route" does not match.
-        ("7", ChoiceFault.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
-        ("#7", ChoiceFault.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
-        ("#0", ChoiceFault.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
-        ("2", ChoiceFault.AMBIGUOUS, ("#2", "#5")),  # The second option, or "2 weeks".
-        ("", ChoiceFault.EMPTY, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
-        ("1|2", ChoiceFault.SEVERAL, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
+        ("7", ChoiceErrorCode.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
+        ("#7", ChoiceErrorCode.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
+        ("#0", ChoiceErrorCode.UNKNOWN, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
+        ("2", ChoiceErrorCode.AMBIGUOUS, ("#2", "#5")),  # The second option, or "2 weeks".
+        ("", ChoiceErrorCode.EMPTY, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
+        ("1|2", ChoiceErrorCode.TOO_MANY, list_choices(PollRules(VotingMethod.CHOICE), CITIES)),
     ],
 )
 def test_invalid_choice_reports_code_and_candidates(
-    text: str, code: ChoiceFault, candidates: tuple[str, ...]
+    text: str, code: ChoiceErrorCode, candidates: tuple[str, ...]
 ) -> None:
     with pytest.raises(InvalidChoiceError) as error:
-        read_choice(PollRules(VotingMethod.CHOICE), CITIES, text)
-    assert (error.value.fault, error.value.candidates) == (code, candidates)
+        parse_choice(PollRules(VotingMethod.CHOICE), CITIES, text)
+    assert (error.value.code, error.value.candidates) == (code, candidates)
 
 
 @pytest.mark.parametrize(
@@ -169,59 +170,64 @@ def test_invalid_choice_reports_code_and_candidates(
     ],
 )
 def test_approval_ballot_accepts_several_options(text: str, choice: str) -> None:
-    assert read_choice(PollRules(VotingMethod.APPROVAL), CITIES, text) == choice
+    assert parse_choice(PollRules(VotingMethod.APPROVAL), CITIES, text) == choice
 
 
 @pytest.mark.parametrize(
     ("text", "code"),
-    [("nairobi|abstain", ChoiceFault.SEVERAL), (" , ", ChoiceFault.EMPTY), ("|", ChoiceFault.EMPTY)],
+    [
+        ("nairobi|abstain", ChoiceErrorCode.TOO_MANY),
+        (" , ", ChoiceErrorCode.EMPTY),
+        ("|", ChoiceErrorCode.EMPTY),
+    ],
 )
-def test_invalid_approval_ballot_is_rejected(text: str, code: ChoiceFault) -> None:
+def test_invalid_approval_ballot_is_rejected(text: str, code: ChoiceErrorCode) -> None:
     with pytest.raises(InvalidChoiceError) as error:
-        read_choice(PollRules(VotingMethod.APPROVAL), CITIES, text)
-    assert error.value.fault is code
+        parse_choice(PollRules(VotingMethod.APPROVAL), CITIES, text)
+    assert error.value.code is code
 
 
 def test_option_key_is_unambiguous_with_numeric_labels() -> None:
     swapped = ("2", "1", "2026")
-    assert read_choice(PollRules(VotingMethod.CHOICE), swapped, "#1") == "#1"
-    assert read_choice(PollRules(VotingMethod.CHOICE), swapped, "2026") == "#3"
+    assert parse_choice(PollRules(VotingMethod.CHOICE), swapped, "#1") == "#1"
+    assert parse_choice(PollRules(VotingMethod.CHOICE), swapped, "2026") == "#3"
     with pytest.raises(InvalidChoiceError) as error:
-        read_choice(PollRules(VotingMethod.CHOICE), swapped, "1")
+        parse_choice(PollRules(VotingMethod.CHOICE), swapped, "1")
     assert error.value.candidates == ("#1", "#2")
 
 
 def test_abstention_option_replaces_built_in_abstention() -> None:
     assert list_choices(PollRules(VotingMethod.CHOICE), ("Yes", "No")) == ("#1", "#2", ABSTAIN)
     assert list_choices(PollRules(VotingMethod.CHOICE), ("Yes", "Abstention")) == ("#1", "#2")
-    assert read_choice(PollRules(VotingMethod.CHOICE), ("Yes", "Abstention"), "abstain") == "#2"
+    assert parse_choice(PollRules(VotingMethod.CHOICE), ("Yes", "Abstention"), "abstain") == "#2"
     assert (
-        read_choice(PollRules(VotingMethod.CHOICE), ("Abstain from comment", "Comment"), "abstain") == ABSTAIN
+        parse_choice(PollRules(VotingMethod.CHOICE), ("Abstain from comment", "Comment"), "abstain")
+        == ABSTAIN
     )
 
 
 def test_stored_choice_splits_into_individual_choices() -> None:
-    assert picks("#1|#3") == ("#1", "#3")
-    assert picks(YES) == (YES,)
+    assert split_choice("#1|#3") == ("#1", "#3")
+    assert split_choice(YES) == (YES,)
 
 
 @pytest.mark.parametrize(
     ("options", "code", "labels"),
     [
-        ((), OptionsFault.FEW, ()),
-        (("Geneva",), OptionsFault.FEW, ("Geneva",)),
-        (("Geneva", " "), OptionsFault.BLANK, (" ",)),
-        (("Genève", "Nairobi", "geneve"), OptionsFault.TWICE, ("Genève", "geneve")),
-        (("#2", "Nairobi"), OptionsFault.MISLEADING, ("#2",)),
-        (("a|b", "Nairobi"), OptionsFault.MISLEADING, ("a|b",)),
+        ((), OptionsErrorCode.TOO_FEW, ()),
+        (("Geneva",), OptionsErrorCode.TOO_FEW, ("Geneva",)),
+        (("Geneva", " "), OptionsErrorCode.BLANK, (" ",)),
+        (("Genève", "Nairobi", "geneve"), OptionsErrorCode.DUPLICATE, ("Genève", "geneve")),
+        (("#2", "Nairobi"), OptionsErrorCode.RESERVED_SYNTAX, ("#2",)),
+        (("a|b", "Nairobi"), OptionsErrorCode.RESERVED_SYNTAX, ("a|b",)),
     ],
 )
 def test_invalid_option_labels_are_rejected(
-    options: tuple[str, ...], code: OptionsFault, labels: tuple[str, ...]
+    options: tuple[str, ...], code: OptionsErrorCode, labels: tuple[str, ...]
 ) -> None:
-    with pytest.raises(BadOptions) as error:
-        check_options(options)
-    assert (error.value.fault, error.value.labels) == (code, labels)
+    with pytest.raises(InvalidOptionsError) as error:
+        validate_options(options)
+    assert (error.value.code, error.value.labels) == (code, labels)
 
 
 words = st.text(st.sampled_from("abAé12 ,#'-"), max_size=6)
@@ -230,21 +236,21 @@ labels = st.lists(words | st.sampled_from(["abstain", "Yes", "1", "2"]), max_siz
 
 def are_valid_options(options: list[str]) -> bool:
     try:
-        check_options(options)
-    except BadOptions:
+        validate_options(options)
+    except InvalidOptionsError:
         return False
     return True
 
 
-@given(st.sampled_from(FIRST), labels.filter(are_valid_options), st.text(CHARACTERS) | words)
+@given(st.sampled_from(BASIC_METHODS), labels.filter(are_valid_options), st.text(CHARACTERS) | words)
 def test_stored_choice_parses_to_itself(method: VotingMethod, options: list[str], text: str) -> None:
     valid_choices = list_choices(PollRules(method), options)
     try:
-        choice = read_choice(PollRules(method), options, text)
+        choice = parse_choice(PollRules(method), options, text)
     except InvalidChoiceError as error:
         choice = error.candidates[0]
-    assert set(picks(choice)) <= set(valid_choices)
-    assert [read_choice(PollRules(method), options, stored) for stored in (choice, *valid_choices)] == [
+    assert set(split_choice(choice)) <= set(valid_choices)
+    assert [parse_choice(PollRules(method), options, stored) for stored in (choice, *valid_choices)] == [
         choice,
         *valid_choices,
     ]
@@ -254,4 +260,4 @@ def test_stored_choice_parses_to_itself(method: VotingMethod, options: list[str]
 def test_every_non_numeric_label_matches_its_option(options: list[str], data: st.DataObject) -> None:
     number, label = data.draw(st.sampled_from(list(enumerate(options, 1))))
     if not label.strip().isdigit():
-        assert read_choice(PollRules(VotingMethod.CHOICE), options, label) == f"#{number}"
+        assert parse_choice(PollRules(VotingMethod.CHOICE), options, label) == f"#{number}"

@@ -11,40 +11,40 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from commands.governance.charters.lookup import presets
-from commands.polls.rules.affiliation_caps import shared_out
-from commands.polls.rules.counting import tally
+from commands.governance.charters.lookup import load_presets
+from commands.polls.rules.affiliation_caps import apportion_votes
+from commands.polls.rules.counting import count_poll
 from commands.polls.rules.methods import ABSTAIN, AGREE, NO, OBJECT, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod
 from commands.polls.rules.results import BallotCount, PollResult
-from commands.polls.rules.strictness import loosened
+from commands.polls.rules.strictness import list_weaker_rules
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.rules.verdict import ResultReason
-from tests.support.poll_cases import counts, examples, roll, vote
+from tests.support.poll_cases import count_motion, load_examples, make_counts, make_roll
 
 
 def load_preset_rules(preset: str) -> PollRules:
     """Return the rules of a preset's default voting method."""
-    terms = presets()[preset].terms
-    return PollRules.from_json(terms.ruled(terms.methods[0]))
+    terms = load_presets()[preset].policy
+    return PollRules.from_json(terms.to_rule_values(terms.methods[0]))
 
 
 def count_consent(rules: PollRules, size: int, agree: int, against: int = 0) -> PollResult:
-    return tally(rules, (), roll(all=size), counts(all={AGREE: agree, OBJECT: against}))
+    return count_poll(rules, (), make_roll(all=size), make_counts(all={AGREE: agree, OBJECT: against}))
 
 
 # Vote limits
 
 
 def test_apache_presets_match_published_cases() -> None:
-    for case in examples("rules")["apache"]["cases"]:
+    for case in load_examples("rules")["apache"]["cases"]:
         plus = case.get("plus", case.get("binding_plus"))
         minus = case.get("minus", case.get("binding_minus"))
         match case["type"]:
             case "procedural":
-                result = vote(PollRules(VotingMethod.VOTE), plus, minus)
+                result = count_motion(PollRules(VotingMethod.VOTE), plus, minus)
             case "release":
-                result = vote(load_preset_rules("apache-release"), plus, minus, seats=20)
+                result = count_motion(load_preset_rules("apache-release"), plus, minus, seats=20)
             case "code":
                 result = count_consent(load_preset_rules("apache-code-change"), 20, plus, minus)
             case "code_lazy":
@@ -60,21 +60,21 @@ def test_apache_presets_match_published_cases() -> None:
 )
 def test_iso_preset_allows_at_most_a_quarter_against(yes: int, no: int, passed: bool) -> None:
     """24 of 32 was 75 %; 10 of 71 was 14 % (ISO/IEC DIS 29500, 2008)."""
-    result = vote(load_preset_rules("iso-ballot"), yes, no, abstain=5)
+    result = count_motion(load_preset_rules("iso-ballot"), yes, no, abstain=5)
     assert result.passed is passed
 
 
 def test_verdict_reports_minimum_votes_in_favor() -> None:
-    verdict = vote(PollRules(VotingMethod.VOTE, least=4), 3, 2, seats=20).verdict
-    assert (verdict.case, verdict.needed) == (ResultReason.THRESHOLD, 4)
+    verdict = count_motion(PollRules(VotingMethod.VOTE, least=4), 3, 2, seats=20).verdict
+    assert (verdict.case, verdict.needed) == (ResultReason.BELOW_THRESHOLD, 4)
 
 
 def test_debian_ratios_match_published_cases() -> None:
-    for case in examples("rules")["debian_supermajority"]["cases"]:
+    for case in load_examples("rules")["debian_supermajority"]["cases"]:
         rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN, ratio=Fraction(case["N"]))
-        ballots = counts(all={"#1>#2": case["for_"], "#2>#1": case["against"]})
+        ballots = make_counts(all={"#1>#2": case["for_"], "#2>#1": case["against"]})
         seats = case["for_"] + case["against"]
-        result = tally(rules, ("Amend", "None of the above"), roll(all=seats), ballots)
+        result = count_poll(rules, ("Amend", "None of the above"), make_roll(all=seats), ballots)
         assert (result.winners == ("#1",)) is case["passes"], case
         assert PollRules.from_json(rules.to_json()) == rules
 
@@ -88,14 +88,14 @@ def test_invalid_supermajority_ratio_is_rejected() -> None:
 
 # Balance between stakeholder groups
 
-GROUPS = roll(government=6, private=6, civil=6, technical=2)
+GROUPS = make_roll(government=6, private=6, civil=6, technical=2)
 BALANCED = load_preset_rules("balanced")
 
 
 def count_balanced(voter_roll: tuple[RollSize, ...] = GROUPS, **groups: tuple[int, int, int]) -> PollResult:
     """Count a poll from the (yes, no, abstain) votes of each stakeholder group."""
     sides = {name: dict(zip((YES, NO, ABSTAIN), votes, strict=True)) for name, votes in groups.items()}
-    return tally(BALANCED, (), voter_roll, counts(**sides))
+    return count_poll(BALANCED, (), voter_roll, make_counts(**sides))
 
 
 def test_each_stakeholder_group_that_votes_needs_a_majority() -> None:
@@ -114,17 +114,17 @@ def test_three_stakeholder_groups_must_vote_if_available() -> None:
     two: dict[str, tuple[int, int, int]] = {"government": (6, 0, 0), "private": (6, 0, 0)}
     verdict = count_balanced(GROUPS, **two).verdict
     assert (verdict.case, verdict.voted_groups, verdict.needed) == (ResultReason.TOO_FEW_GROUPS, 2, 3)
-    assert count_balanced(roll(government=6, private=6, civil=0), **two).passed
+    assert count_balanced(make_roll(government=6, private=6, civil=0), **two).passed
     assert count_balanced(
-        roll(government=6, private=6, civil=(4, 0)), **two
+        make_roll(government=6, private=6, civil=(4, 0)), **two
     ).passed  # An absent group is not required to vote.
-    assert not count_balanced(roll(government=6, private=6, civil=1), **two).passed
+    assert not count_balanced(make_roll(government=6, private=6, civil=1), **two).passed
 
 
 def test_unaffiliated_voters_do_not_count_as_a_group() -> None:
-    voter_roll = (*roll(government=6, private=6, civil=6), RollSize("", 5, 5))
-    rows = [*counts(government={YES: 1}, private={YES: 1}), BallotCount("", YES, 5)]
-    assert tally(BALANCED, (), voter_roll, rows).verdict.case is ResultReason.TOO_FEW_GROUPS
+    voter_roll = (*make_roll(government=6, private=6, civil=6), RollSize("", 5, 5))
+    rows = [*make_counts(government={YES: 1}, private={YES: 1}), BallotCount("", YES, 5)]
+    assert count_poll(BALANCED, (), voter_roll, rows).verdict.case is ResultReason.TOO_FEW_GROUPS
 
 
 # Affiliation caps
@@ -147,13 +147,13 @@ def test_unaffiliated_voters_do_not_count_as_a_group() -> None:
 def test_capped_votes_are_apportioned_by_sainte_lague(
     ballots: Mapping[str, int], cap: int, counted: Mapping[str, int]
 ) -> None:
-    assert shared_out(ballots, cap) == counted
+    assert apportion_votes(ballots, cap) == counted
 
 
 def test_cap_limits_votes_of_one_affiliation() -> None:
     rules = PollRules(VotingMethod.VOTE, cap=2)
     rows = [BallotCount("all", YES, 5, "tea ltd"), BallotCount("all", NO, 3)]
-    result = tally(rules, (), roll(all=10), rows)
+    result = count_poll(rules, (), make_roll(all=10), rows)
     assert not result.passed
     assert result.overall.counts == ((YES, 2), (NO, 3), ("abstain", 0))
     assert (result.overall.voted, result.overall.uncounted) == (8, 3)
@@ -162,7 +162,7 @@ def test_cap_limits_votes_of_one_affiliation() -> None:
 def test_cap_applies_separately_in_each_stakeholder_group() -> None:
     rules = PollRules(VotingMethod.VOTE, cap=2)
     rows = [BallotCount("government", YES, 2, "tea ltd"), BallotCount("civil", YES, 2, "tea ltd")]
-    result = tally(rules, (), roll(government=2, civil=2), rows)
+    result = count_poll(rules, (), make_roll(government=2, civil=2), rows)
     assert result.overall.count(YES) == 2
     assert [line.count(YES) for line in result.lines] == [2, 2]
 
@@ -170,7 +170,7 @@ def test_cap_applies_separately_in_each_stakeholder_group() -> None:
 def test_votes_above_cap_count_towards_quorum() -> None:
     rules = PollRules(VotingMethod.VOTE, cap=1, quorum=Fraction(1, 2))
     rows = [BallotCount("all", YES, 5, "tea ltd")]
-    assert tally(rules, (), roll(all=10), rows).passed
+    assert count_poll(rules, (), make_roll(all=10), rows).passed
 
 
 # Stricter rules than the charter
@@ -189,8 +189,8 @@ def test_votes_above_cap_count_towards_quorum() -> None:
 )
 def test_poll_may_be_stricter_than_charter(name: str, stricter: object, weaker: object) -> None:
     charter = replace(BALANCED, least=3, most_against=Fraction(1, 4), cap=2)
-    assert loosened(replace(charter, **{name: stricter}), charter) == ()  # type: ignore[arg-type]
-    assert loosened(replace(charter, **{name: weaker}), charter) == (name,)  # type: ignore[arg-type]
+    assert list_weaker_rules(replace(charter, **{name: stricter}), charter) == ()  # type: ignore[arg-type]
+    assert list_weaker_rules(replace(charter, **{name: weaker}), charter) == (name,)  # type: ignore[arg-type]
 
 
 # Properties
@@ -203,7 +203,7 @@ ballot_lists = st.lists(
     ),
     max_size=20,
 )
-FULL_ROLL = roll(government=20, private=20, civil=20, technical=20)
+FULL_ROLL = make_roll(government=20, private=20, civil=20, technical=20)
 
 
 @given(ballot_lists, st.randoms(use_true_random=False), st.integers(0, 3))
@@ -217,13 +217,13 @@ def test_capped_result_is_independent_of_ballot_order_and_grouping(
         BallotCount(stakeholder, choice, 1, affiliation) for stakeholder, choice, affiliation in shuffled
     ]
     bundled = [BallotCount(*row[:2], number, row[2]) for row, number in Counter(ballots).items()]
-    assert tally(rules, (), FULL_ROLL, single) == tally(rules, (), FULL_ROLL, bundled)
+    assert count_poll(rules, (), FULL_ROLL, single) == count_poll(rules, (), FULL_ROLL, bundled)
 
 
 @given(st.dictionaries(st.sampled_from("xyz"), st.integers(0, 8)), st.sampled_from("xyz"), st.integers(1, 5))
 def test_apportionment_is_monotonic(ballots: dict[str, int], choice: str, cap: int) -> None:
-    before = shared_out(ballots, cap)
-    after = shared_out({**ballots, choice: ballots.get(choice, 0) + 1}, cap)
+    before = apportion_votes(ballots, cap)
+    after = apportion_votes({**ballots, choice: ballots.get(choice, 0) + 1}, cap)
     assert after.total() <= cap
     assert after[choice] >= before[choice]
     if sum(ballots.values()) >= cap:

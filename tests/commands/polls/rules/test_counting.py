@@ -11,40 +11,40 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from commands.polls.rules.counting import tally
-from commands.polls.rules.methods import ABSTAIN, AGREE, ASIDE, NO, OBJECT, YES, VotingMethod
+from commands.polls.rules.counting import count_poll
+from commands.polls.rules.methods import ABSTAIN, AGREE, NO, OBJECT, STAND_ASIDE, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules, RollSize
 from commands.polls.rules.results import BallotCount
-from commands.polls.rules.strictness import loosened
+from commands.polls.rules.strictness import list_weaker_rules
 from commands.polls.rules.thresholds import (
     MAJORITY,
-    BadFraction,
-    FractionFault,
+    FractionErrorCode,
+    InvalidFractionError,
     Threshold,
     ThresholdBase,
-    read_share,
+    parse_share,
 )
 from commands.polls.rules.verdict import ResultReason
 from tests.support.poll_cases import (
-    FIRST,
+    BASIC_METHODS,
     OPTIONS,
-    ballots_on,
-    counts,
-    examples,
-    passes,
-    roll,
-    rolls,
-    rows,
-    rules_of,
-    thresholds,
-    vote,
+    aggregate_ballots,
+    ballots_strategy,
+    count_motion,
+    load_examples,
+    make_counts,
+    make_roll,
+    passes_by_hand_count,
+    roll_strategy,
+    rules_strategy,
+    threshold_strategy,
 )
 
 VOTE = PollRules(VotingMethod.VOTE)
 
 
 def make_rules(threshold: str, method: VotingMethod = VotingMethod.VOTE, **overrides: Any) -> PollRules:
-    return PollRules(method, Threshold.parse(threshold, method.base), **overrides)
+    return PollRules(method, Threshold.parse(threshold, method.default_threshold_base), **overrides)
 
 
 # Thresholds
@@ -80,26 +80,26 @@ def test_threshold_parses_to_canonical_form(text: str, canonical: str) -> None:
 @pytest.mark.parametrize(
     ("text", "code"),
     [
-        ("", FractionFault.SYNTAX),
-        ("most", FractionFault.SYNTAX),
-        ("> majority", FractionFault.SYNTAX),
-        ("2/3 of members", FractionFault.SYNTAX),
-        ("-1/2", FractionFault.SYNTAX),
-        ("1/2/3", FractionFault.SYNTAX),
-        ("1e-3", FractionFault.SYNTAX),
-        ("1" * 100_000, FractionFault.SYNTAX),
-        ("3/2", FractionFault.RANGE),
-        ("60", FractionFault.RANGE),
-        ("101%", FractionFault.RANGE),
-        (">100%", FractionFault.RANGE),
-        ("0", FractionFault.RANGE),
-        ("1/0", FractionFault.RANGE),
+        ("", FractionErrorCode.SYNTAX),
+        ("most", FractionErrorCode.SYNTAX),
+        ("> majority", FractionErrorCode.SYNTAX),
+        ("2/3 of members", FractionErrorCode.SYNTAX),
+        ("-1/2", FractionErrorCode.SYNTAX),
+        ("1/2/3", FractionErrorCode.SYNTAX),
+        ("1e-3", FractionErrorCode.SYNTAX),
+        ("1" * 100_000, FractionErrorCode.SYNTAX),
+        ("3/2", FractionErrorCode.OUT_OF_RANGE),
+        ("60", FractionErrorCode.OUT_OF_RANGE),
+        ("101%", FractionErrorCode.OUT_OF_RANGE),
+        (">100%", FractionErrorCode.OUT_OF_RANGE),
+        ("0", FractionErrorCode.OUT_OF_RANGE),
+        ("1/0", FractionErrorCode.OUT_OF_RANGE),
     ],
 )
-def test_invalid_threshold_is_rejected(text: str, code: FractionFault) -> None:
-    with pytest.raises(BadFraction) as error:
+def test_invalid_threshold_is_rejected(text: str, code: FractionErrorCode) -> None:
+    with pytest.raises(InvalidFractionError) as error:
         Threshold.parse(text)
-    assert (error.value.typed, error.value.fault) == (text, code)
+    assert (error.value.text, error.value.code) == (text, code)
 
 
 @pytest.mark.parametrize(
@@ -107,33 +107,40 @@ def test_invalid_threshold_is_rejected(text: str, code: FractionFault) -> None:
     [("1/3", Fraction(1, 3)), ("50%", Fraction(1, 2)), ("0", Fraction(0)), ("1", Fraction(1))],
 )
 def test_quorum_parses_to_fraction(text: str, share: Fraction) -> None:
-    assert read_share(text) == share
+    assert parse_share(text) == share
 
 
 @pytest.mark.parametrize("text", ["3/2", "101%", "7"])
 def test_quorum_above_one_is_rejected(text: str) -> None:
-    with pytest.raises(BadFraction) as error:
-        read_share(text)
-    assert error.value.fault is FractionFault.RANGE
+    with pytest.raises(InvalidFractionError) as error:
+        parse_share(text)
+    assert error.value.code is FractionErrorCode.OUT_OF_RANGE
     with pytest.raises(ValueError, match="from 0 to 1"):
         PollRules(VotingMethod.VOTE, quorum=Fraction(3, 2))
 
 
-@given(thresholds(), st.sampled_from(ThresholdBase))
+@given(threshold_strategy(), st.sampled_from(ThresholdBase))
 def test_threshold_round_trips_through_text(threshold: Threshold, other: ThresholdBase) -> None:
     assert Threshold.parse(str(threshold), other) == threshold
 
 
-@given(thresholds(), st.integers(0, 40), st.integers(0, 40))
+@given(threshold_strategy(), st.integers(0, 40), st.integers(0, 40))
 def test_threshold_comparison_is_exact(threshold: Threshold, votes: int, base: int) -> None:
     share = Fraction(votes, base) if base else Fraction(-1)
     expected = share > threshold.fraction if threshold.strict else share >= threshold.fraction
-    assert threshold.met(votes, base) == expected
-    assert threshold.met(threshold.needed(base), base) == (base > 0)
-    assert not threshold.met(threshold.needed(base) - 1, base)
+    assert threshold.is_met(votes, base) == expected
+    assert threshold.is_met(threshold.count_required_votes(base), base) == (base > 0)
+    assert not threshold.is_met(threshold.count_required_votes(base) - 1, base)
 
 
-@given(thresholds(), thresholds(), st.integers(0, 8), st.integers(0, 8), st.integers(0, 8), st.integers(0, 8))
+@given(
+    threshold_strategy(),
+    threshold_strategy(),
+    st.integers(0, 8),
+    st.integers(0, 8),
+    st.integers(0, 8),
+    st.integers(0, 8),
+)
 def test_meeting_a_threshold_meets_those_it_implies(
     stricter: Threshold, weaker: Threshold, yes: int, no: int, abstain: int, silent: int
 ) -> None:
@@ -142,8 +149,8 @@ def test_meeting_a_threshold_meets_those_it_implies(
         ThresholdBase.CAST: yes + no + abstain,
         ThresholdBase.ROLL: yes + no + abstain + silent,
     }
-    if stricter.implies(weaker) and stricter.met(yes, base[stricter.of]):
-        assert weaker.met(yes, base[weaker.of])
+    if stricter.implies(weaker) and stricter.is_met(yes, base[stricter.base]):
+        assert weaker.is_met(yes, base[weaker.base])
 
 
 # Published examples
@@ -172,31 +179,33 @@ def test_meeting_a_threshold_meets_those_it_implies(
 def test_vote_passes_if_threshold_is_met(
     threshold: str, yes: int, no: int, abstain: int, passed: bool
 ) -> None:
-    assert vote(make_rules(threshold), yes, no, abstain).passed is passed
+    assert count_motion(make_rules(threshold), yes, no, abstain).passed is passed
 
 
 def test_majority_excludes_blanks_and_includes_illegal_votes() -> None:
     """Robert's Rules: of 85 ballots, 4 blanks are excluded and 10 illegal votes are included, so 41 are needed."""
-    assert vote(VOTE, yes=41, no=30 + 10, abstain=4).passed
-    assert not vote(VOTE, yes=40, no=31 + 10, abstain=4).passed
-    assert MAJORITY.needed(81) == 41
+    assert count_motion(VOTE, yes=41, no=30 + 10, abstain=4).passed
+    assert not count_motion(VOTE, yes=40, no=31 + 10, abstain=4).passed
+    assert MAJORITY.count_required_votes(81) == 41
 
 
 def test_roberts_rules_examples() -> None:
-    for case in examples("rules")["roberts"]["cases"]:
+    for case in load_examples("rules")["roberts"]["cases"]:
         if "yes" in case:
             rules = make_rules(case.get("rule", "majority"))
-            assert vote(rules, case["yes"], case["no"], case.get("abstain", 0)).passed is case["passes"]
+            assert (
+                count_motion(rules, case["yes"], case["no"], case.get("abstain", 0)).passed is case["passes"]
+            )
         else:
-            assert MAJORITY.needed(case.get("counted", case.get("votes"))) == case["majority"]
+            assert MAJORITY.count_required_votes(case.get("counted", case.get("votes"))) == case["majority"]
 
 
 def test_debian_supermajority_examples() -> None:
     """An option needs `V(A,D) >= N * V(D,A)`, and a strict majority in any case."""
-    for case in examples("rules")["debian_supermajority"]["cases"]:
+    for case in load_examples("rules")["debian_supermajority"]["cases"]:
         n = case["N"]
         rules = make_rules(f"{n}/{n + 1}")
-        assert vote(rules, case["for_"], case["against"]).passed is case["passes"]
+        assert count_motion(rules, case["for_"], case["against"]).passed is case["passes"]
 
 
 @pytest.mark.parametrize(
@@ -213,40 +222,42 @@ def test_debian_supermajority_examples() -> None:
 )
 def test_gnso_council_thresholds(motion: str, column: str | None, threshold: str) -> None:
     """The base is all the seats of a House, so abstention and absence count as not in favour."""
-    published = examples("gnso-council")
+    published = load_examples("gnso-council")
     row = next(row for row in published["thresholds"] if row["id"] == motion)
     for house, seats in published["houses"].items():
         needed = (row[column] if column else row)[house]
-        assert Threshold.parse(threshold).needed(seats) == needed
-        assert vote(make_rules(threshold), needed, 0, seats=seats).passed
-        assert not vote(make_rules(threshold), needed - 1, 0, seats - needed + 1, seats=seats).passed
+        assert Threshold.parse(threshold).count_required_votes(seats) == needed
+        assert count_motion(make_rules(threshold), needed, 0, seats=seats).passed
+        assert not count_motion(make_rules(threshold), needed - 1, 0, seats - needed + 1, seats=seats).passed
 
 
 def test_published_gnso_vote_passes() -> None:
     """Red Cross names, 7 May 2017: carried by a majority of each House, with 19 of 20 voting."""
-    published = examples("gnso-council")["votes"][0]
+    published = load_examples("gnso-council")["votes"][0]
     houses = {house: published[house] for house in ("CPH", "NCPH")}
     rules = PollRules(VotingMethod.VOTE, group_threshold=Threshold.parse("majority of roll"))
-    result = tally(
+    result = count_poll(
         rules,
         (),
-        roll(**{house: votes["seats"] for house, votes in houses.items()}),
-        counts(**{house: {c: votes[c] for c in (YES, NO, ABSTAIN)} for house, votes in houses.items()}),
+        make_roll(**{house: votes["seats"] for house, votes in houses.items()}),
+        make_counts(**{house: {c: votes[c] for c in (YES, NO, ABSTAIN)} for house, votes in houses.items()}),
     )
     assert result.passed
-    assert (result.overall.voted, result.overall.seats) == (19, 20)
-    shares = [round(100 * row.count(YES) / row.base(ThresholdBase.ROLL), 2) for row in result.lines]
+    assert (result.overall.voted, result.overall.voters) == (19, 20)
+    shares = [round(100 * row.count(YES) / row.count_base(ThresholdBase.ROLL), 2) for row in result.lines]
     assert shares == [published["published"][f"{house}_pct"] for house in houses]
 
 
 def test_published_weighted_gnso_vote_fails() -> None:
     """IGO dispute resolution, 20 December 2007. A vote with a weight of two is counted as two ballots."""
-    case = examples("gnso-council")["votes"][1]
+    case = load_examples("gnso-council")["votes"][1]
     yes, no, abstain = (sum(case[side]) for side in ("yes", "no", "abstain"))
-    result = vote(make_rules("majority of roll"), yes, no, abstain, seats=case["published"]["total_votes"])
+    result = count_motion(
+        make_rules("majority of roll"), yes, no, abstain, seats=case["published"]["total_votes"]
+    )
     verdict = result.verdict
     assert (verdict.case, verdict.yes, verdict.needed) == (
-        ResultReason.THRESHOLD,
+        ResultReason.BELOW_THRESHOLD,
         case["published"]["yes"],
         14,
     )
@@ -260,22 +271,25 @@ CONCURRENT = PollRules(
 
 
 def test_passes_with_majority_in_every_group() -> None:
-    result = tally(
+    result = count_poll(
         CONCURRENT,
         (),
-        roll(government=4, civil=6),
-        counts(government={YES: 2, NO: 1}, civil={YES: 2, ABSTAIN: 1}),
+        make_roll(government=4, civil=6),
+        make_counts(government={YES: 2, NO: 1}, civil={YES: 2, ABSTAIN: 1}),
     )
     assert result.passed
     government, civil = result.lines
-    assert (government.voted, government.seats, government.quorum, government.enough) == (3, 4, 2, True)
+    assert (government.voted, government.voters, government.quorum, government.enough) == (3, 4, 2, True)
     assert civil.counts == ((YES, 2), (NO, 0), (ABSTAIN, 1))
     assert (result.overall.voted, result.overall.quorum) == (6, 5)
 
 
 def test_one_opposed_group_defeats_overall_majority() -> None:
-    result = tally(
-        CONCURRENT, (), roll(government=2, civil=9), counts(government={YES: 1, NO: 1}, civil={YES: 9})
+    result = count_poll(
+        CONCURRENT,
+        (),
+        make_roll(government=2, civil=9),
+        make_counts(government={YES: 1, NO: 1}, civil={YES: 9}),
     )
     assert (result.passed, result.verdict.groups) == (False, ("government",))
     assert [row.enough for row in result.lines] == [False, True]
@@ -283,27 +297,27 @@ def test_one_opposed_group_defeats_overall_majority() -> None:
 
 def test_group_without_voters_is_exempt() -> None:
     """This happens when a group's only member recuses themselves."""
-    assert tally(CONCURRENT, (), roll(government=0, civil=3), counts(civil={YES: 3})).passed
+    assert count_poll(CONCURRENT, (), make_roll(government=0, civil=3), make_counts(civil={YES: 3})).passed
 
 
 def test_absent_members_are_excluded_from_quorum_but_may_vote() -> None:
     half = PollRules(VotingMethod.VOTE, quorum=Fraction(1, 2))
-    assert tally(half, (), roll(civil=(10, 4)), counts(civil={YES: 2})).passed
-    assert not tally(half, (), roll(civil=(10, 4)), counts(civil={YES: 1})).passed
-    assert tally(half, (), roll(civil=(10, 0)), counts(civil={YES: 9})).overall.voted == 9
+    assert count_poll(half, (), make_roll(civil=(10, 4)), make_counts(civil={YES: 2})).passed
+    assert not count_poll(half, (), make_roll(civil=(10, 4)), make_counts(civil={YES: 1})).passed
+    assert count_poll(half, (), make_roll(civil=(10, 0)), make_counts(civil={YES: 9})).overall.voted == 9
 
 
 def test_absent_group_is_exempt_unless_it_votes() -> None:
-    voter_roll = roll(government=(3, 0), civil=3)
-    assert tally(CONCURRENT, (), voter_roll, counts(civil={YES: 3})).passed
-    assert not tally(CONCURRENT, (), voter_roll, counts(civil={YES: 3}, government={NO: 1})).passed
+    voter_roll = make_roll(government=(3, 0), civil=3)
+    assert count_poll(CONCURRENT, (), voter_roll, make_counts(civil={YES: 3})).passed
+    assert not count_poll(CONCURRENT, (), voter_roll, make_counts(civil={YES: 3}, government={NO: 1})).passed
     of_roll = PollRules(VotingMethod.VOTE, group_threshold=Threshold.parse("majority of roll"))
-    assert tally(of_roll, (), voter_roll, counts(civil={YES: 3}, government={YES: 1})).passed
+    assert count_poll(of_roll, (), voter_roll, make_counts(civil={YES: 3}, government={YES: 1})).passed
 
 
 def test_basic_methods_fail_without_votes() -> None:
-    for method in FIRST:
-        result = tally(PollRules(method), OPTIONS, roll(civil=3, government=(2, 0)), [])
+    for method in BASIC_METHODS:
+        result = count_poll(PollRules(method), OPTIONS, make_roll(civil=3, government=(2, 0)), [])
         assert (result.passed, result.winners) == (False, ())
         assert result.verdict.case is ResultReason.NOBODY_VOTED
 
@@ -314,17 +328,17 @@ CONSENT = PollRules(VotingMethod.CONSENT, quorum=Fraction(1, 2))
 
 
 def test_consent_needs_agreement_and_no_objection() -> None:
-    civil = roll(civil=4)
-    assert tally(CONSENT, (), civil, counts(civil={AGREE: 1, ASIDE: 1})).passed
-    assert not tally(CONSENT, (), civil, counts(civil={ASIDE: 2})).passed
-    assert not tally(CONSENT, (), civil, counts(civil={AGREE: 3, OBJECT: 1})).passed
-    assert not tally(CONSENT, (), civil, counts(civil={AGREE: 1})).passed
+    civil = make_roll(civil=4)
+    assert count_poll(CONSENT, (), civil, make_counts(civil={AGREE: 1, STAND_ASIDE: 1})).passed
+    assert not count_poll(CONSENT, (), civil, make_counts(civil={STAND_ASIDE: 2})).passed
+    assert not count_poll(CONSENT, (), civil, make_counts(civil={AGREE: 3, OBJECT: 1})).passed
+    assert not count_poll(CONSENT, (), civil, make_counts(civil={AGREE: 1})).passed
 
 
 def test_consent_can_have_a_threshold() -> None:
     rules = make_rules("1/3 of roll", VotingMethod.CONSENT)
-    assert tally(rules, (), roll(civil=6), counts(civil={AGREE: 2, ASIDE: 4})).passed
-    assert not tally(rules, (), roll(civil=6), counts(civil={AGREE: 1, ASIDE: 5})).passed
+    assert count_poll(rules, (), make_roll(civil=6), make_counts(civil={AGREE: 2, STAND_ASIDE: 4})).passed
+    assert not count_poll(rules, (), make_roll(civil=6), make_counts(civil={AGREE: 1, STAND_ASIDE: 5})).passed
 
 
 @pytest.mark.parametrize(
@@ -343,22 +357,29 @@ def test_plurality_winner_must_meet_threshold(
     threshold: str | None, choices: dict[str, int], winners: tuple[str, ...]
 ) -> None:
     rules = make_rules(threshold, VotingMethod.CHOICE) if threshold else PollRules(VotingMethod.CHOICE)
-    result = tally(rules, OPTIONS, roll(all=10), counts(all=choices))
+    result = count_poll(rules, OPTIONS, make_roll(all=10), make_counts(all=choices))
     assert (result.winners, result.passed) == (winners, bool(winners))
 
 
 def test_tie_reports_all_leading_options() -> None:
-    result = tally(
-        PollRules(VotingMethod.CHOICE), OPTIONS, roll(all=9), counts(all={"#1": 3, "#3": 3, "#2": 1})
+    result = count_poll(
+        PollRules(VotingMethod.CHOICE),
+        OPTIONS,
+        make_roll(all=9),
+        make_counts(all={"#1": 3, "#3": 3, "#2": 1}),
     )
     assert (result.verdict.case, result.verdict.answers) == (ResultReason.TIE, (("#1", 3), ("#3", 3)))
-    abstained = tally(PollRules(VotingMethod.CHOICE), OPTIONS, roll(all=9), counts(all={ABSTAIN: 2}))
+    abstained = count_poll(
+        PollRules(VotingMethod.CHOICE), OPTIONS, make_roll(all=9), make_counts(all={ABSTAIN: 2})
+    )
     assert abstained.verdict.answers == (("#1", 0), ("#2", 0), ("#3", 0))
 
 
 def test_approval_ballot_counts_for_each_option_but_as_one_voter() -> None:
     choices = {"#1|#2": 2, "#2": 1, "#3": 1, ABSTAIN: 1}
-    result = tally(make_rules("majority", VotingMethod.APPROVAL), OPTIONS, roll(all=5), counts(all=choices))
+    result = count_poll(
+        make_rules("majority", VotingMethod.APPROVAL), OPTIONS, make_roll(all=5), make_counts(all=choices)
+    )
     assert result.winners == ("#2",)
     assert result.overall.counts == (("#1", 2), ("#2", 3), ("#3", 1), (ABSTAIN, 1))
     assert result.overall.voted == 5
@@ -373,65 +394,69 @@ def test_approval_ballot_counts_for_each_option_but_as_one_voter() -> None:
 )
 def test_ballots_that_do_not_match_roll_raise_error(row: BallotCount, message: str) -> None:
     with pytest.raises(ValueError, match=message):
-        tally(VOTE, (), roll(civil=3), [row])
+        count_poll(VOTE, (), make_roll(civil=3), [row])
 
 
 # Properties of every poll
 
 
-@given(rules_of(VotingMethod.VOTE, VotingMethod.CONSENT), rolls(), st.data())
+@given(rules_strategy(VotingMethod.VOTE, VotingMethod.CONSENT), roll_strategy(), st.data())
 def test_result_matches_hand_count(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
-    ballots = data.draw(ballots_on(rules.method, voter_roll))
-    result = tally(rules, (), voter_roll, rows(ballots))
-    assert result.passed is passes(rules, voter_roll, ballots)
+    ballots = data.draw(ballots_strategy(rules.method, voter_roll))
+    result = count_poll(rules, (), voter_roll, aggregate_ballots(ballots))
+    assert result.passed is passes_by_hand_count(rules, voter_roll, ballots)
 
 
-@given(rules_of(), rolls(), st.data())
+@given(rules_strategy(), roll_strategy(), st.data())
 def test_result_is_independent_of_ballot_order_and_grouping(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
-    ballots = data.draw(ballots_on(rules.method, voter_roll))
+    ballots = data.draw(ballots_strategy(rules.method, voter_roll))
     one_by_one = [BallotCount(stakeholder, choice, 1) for (stakeholder, _), choice in ballots.items()]
     shuffled = data.draw(
         st.permutations([*one_by_one, *(BallotCount(size.stakeholder, "#1", 0) for size in voter_roll)])
     )
     if rules.method in (VotingMethod.VOTE, VotingMethod.CONSENT):
         shuffled = [row for row in shuffled if row.ballots]
-    assert tally(rules, OPTIONS, voter_roll, shuffled) == tally(rules, OPTIONS, voter_roll, rows(ballots))
-
-
-@given(rules_of(), rolls(), st.data())
-def test_only_latest_ballot_counts(
-    rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
-) -> None:
-    first, last = (data.draw(ballots_on(rules.method, voter_roll)) for _ in range(2))
-    cast = data.draw(st.permutations(list(first.items()))) + data.draw(st.permutations(list(last.items())))
-    newest = dict(cast)  # Only each voter's latest ballot counts.
-    only_last = {seat: choice for seat, choice in first.items() if seat not in last} | last
-    assert tally(rules, OPTIONS, voter_roll, rows(newest)) == tally(
-        rules, OPTIONS, voter_roll, rows(only_last)
+    assert count_poll(rules, OPTIONS, voter_roll, shuffled) == count_poll(
+        rules, OPTIONS, voter_roll, aggregate_ballots(ballots)
     )
 
 
-@given(rules_of(VotingMethod.VOTE, VotingMethod.CONSENT), rolls(), st.data())
+@given(rules_strategy(), roll_strategy(), st.data())
+def test_only_latest_ballot_counts(
+    rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
+) -> None:
+    first, last = (data.draw(ballots_strategy(rules.method, voter_roll)) for _ in range(2))
+    cast = data.draw(st.permutations(list(first.items()))) + data.draw(st.permutations(list(last.items())))
+    newest = dict(cast)  # Only each voter's latest ballot counts.
+    only_last = {seat: choice for seat, choice in first.items() if seat not in last} | last
+    assert count_poll(rules, OPTIONS, voter_roll, aggregate_ballots(newest)) == count_poll(
+        rules, OPTIONS, voter_roll, aggregate_ballots(only_last)
+    )
+
+
+@given(rules_strategy(VotingMethod.VOTE, VotingMethod.CONSENT), roll_strategy(), st.data())
 def test_additional_vote_in_favor_never_defeats_motion(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
-    ballots = data.draw(ballots_on(rules.method, voter_roll))
+    ballots = data.draw(ballots_strategy(rules.method, voter_roll))
     seats = [(size.stakeholder, seat) for size in voter_roll for seat in range(size.seats)]
     assume(seats)
-    before = tally(rules, (), voter_roll, rows(ballots))
+    before = count_poll(rules, (), voter_roll, aggregate_ballots(ballots))
     ballots[data.draw(st.sampled_from(seats))] = YES if rules.method is VotingMethod.VOTE else AGREE
-    assert tally(rules, (), voter_roll, rows(ballots)).passed or not before.passed
+    assert count_poll(rules, (), voter_roll, aggregate_ballots(ballots)).passed or not before.passed
 
 
-@given(rules_of(), rolls(), st.data())
+@given(rules_strategy(), roll_strategy(), st.data())
 def test_group_rows_add_up_to_overall_row(
     rules: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
-    result = tally(rules, OPTIONS, voter_roll, rows(data.draw(ballots_on(rules.method, voter_roll))))
+    result = count_poll(
+        rules, OPTIONS, voter_roll, aggregate_ballots(data.draw(ballots_strategy(rules.method, voter_roll)))
+    )
     total = result.overall
     assert total.voted == sum(row.voted for row in result.lines)
     for choice, ballots in total.counts:
@@ -443,7 +468,7 @@ def test_group_rows_add_up_to_overall_row(
 # Stored rules and charters
 
 
-@given(rules_of())
+@given(rules_strategy())
 def test_rules_round_trip_through_json(rules: PollRules) -> None:
     snapshot = rules.to_json()
     assert PollRules.from_json(snapshot) == rules
@@ -487,24 +512,24 @@ def test_vote_defaults_to_majority_and_choice_to_no_threshold() -> None:
 
 def test_rules_weaker_than_charter_are_listed() -> None:
     charter = make_rules("2/3", quorum=Fraction(1, 3), group_quorum=Fraction(1, 4))
-    assert loosened(charter, charter) == ()
+    assert list_weaker_rules(charter, charter) == ()
     stricter = make_rules("2/3 of roll", quorum=Fraction(1, 2), group_quorum=Fraction(1, 3))
-    assert loosened(stricter, charter) == ()
-    assert loosened(charter, stricter) == ("threshold", "quorum", "group_quorum")
-    assert loosened(PollRules(VotingMethod.CONSENT), charter) == ("method",)
-    assert loosened(PollRules(VotingMethod.VOTE), PollRules(VotingMethod.VOTE, group_threshold=MAJORITY)) == (
-        "group_threshold",
-    )
+    assert list_weaker_rules(stricter, charter) == ()
+    assert list_weaker_rules(charter, stricter) == ("threshold", "quorum", "group_quorum")
+    assert list_weaker_rules(PollRules(VotingMethod.CONSENT), charter) == ("method",)
+    assert list_weaker_rules(
+        PollRules(VotingMethod.VOTE), PollRules(VotingMethod.VOTE, group_threshold=MAJORITY)
+    ) == ("group_threshold",)
 
 
-@given(rules_of(VotingMethod.VOTE), rules_of(VotingMethod.VOTE), rolls(), st.data())
+@given(rules_strategy(VotingMethod.VOTE), rules_strategy(VotingMethod.VOTE), roll_strategy(), st.data())
 def test_passing_under_stricter_rules_implies_passing_under_charter(
     rules: PollRules, charter: PollRules, voter_roll: Sequence[RollSize], data: st.DataObject
 ) -> None:
-    rules = replace(rules, **{field: getattr(charter, field) for field in loosened(rules, charter)})
-    assert loosened(rules, charter) == ()
-    ballots = data.draw(ballots_on(rules.method, voter_roll))
+    rules = replace(rules, **{field: getattr(charter, field) for field in list_weaker_rules(rules, charter)})
+    assert list_weaker_rules(rules, charter) == ()
+    ballots = data.draw(ballots_strategy(rules.method, voter_roll))
     assert (
-        tally(charter, (), voter_roll, rows(ballots)).passed
-        or not tally(rules, (), voter_roll, rows(ballots)).passed
+        count_poll(charter, (), voter_roll, aggregate_ballots(ballots)).passed
+        or not count_poll(rules, (), voter_roll, aggregate_ballots(ballots)).passed
     )

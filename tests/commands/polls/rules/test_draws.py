@@ -11,17 +11,17 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.models.random_draw import draw_order
-from commands.polls.rules.counting import tally
-from commands.polls.rules.draws import after_draw, to_declare, to_draw
+from commands.polls.rules.counting import count_poll
+from commands.polls.rules.draws import apply_draw, list_draw_pool, needs_determination
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod
-from commands.polls.rules.rankings import tiers_of
+from commands.polls.rules.rankings import parse_tiers
 from commands.polls.rules.results import BallotCount, PollResult
 from commands.polls.rules.thresholds import Threshold
-from commands.polls.rules.totals import rankings
-from commands.polls.tally.elections import BallotSet, Ranked
-from commands.polls.tally.methods import count
-from tests.support.poll_cases import OPTIONS, counts, roll
+from commands.polls.rules.totals import count_rankings
+from commands.polls.tally.elections import BallotSet, RankedBallot
+from commands.polls.tally.methods import count_by_rule
+from tests.support.poll_cases import OPTIONS, make_counts, make_roll
 
 METHODS_WITH_DRAW = (TallyMethod.IRV, TallyMethod.SCHULZE, TallyMethod.SCOTTISH_STV)
 VALUES = ("3 7 21 30", "9319.5")
@@ -32,30 +32,30 @@ def count_by_method(method: VotingMethod, **groups: Mapping[str, int]) -> PollRe
 
 
 def count_by_rules(rules: PollRules, **groups: Mapping[str, int]) -> PollResult:
-    sizes = roll(**{name: sum(ballots.values()) for name, ballots in groups.items()})
-    return tally(rules, OPTIONS, sizes, counts(**groups))
+    sizes = make_roll(**{name: sum(ballots.values()) for name, ballots in groups.items()})
+    return count_poll(rules, OPTIONS, sizes, make_counts(**groups))
 
 
 @pytest.mark.parametrize("method", [VotingMethod.CHOICE, VotingMethod.APPROVAL])
 def test_first_drawn_tied_option_wins(method: VotingMethod) -> None:
     result = count_by_method(method, government={"#1": 2, "#3": 2, "#2": 1})
-    pool = to_draw(PollRules(method), OPTIONS, result)
+    pool = list_draw_pool(PollRules(method), OPTIONS, result)
     assert pool == ("#1", "#3")
-    resolved = after_draw(PollRules(method), OPTIONS, result, (), ("#3", "#1"))
+    resolved = apply_draw(PollRules(method), OPTIONS, result, (), ("#3", "#1"))
     assert (resolved.passed, resolved.winners) == (True, ("#3",))
 
 
 def test_draw_breaks_tie_on_points() -> None:
     result = count_by_method(VotingMethod.SCORE, government={"#1=5|#2=4": 1, "#2=1": 1})
-    assert to_draw(PollRules(VotingMethod.SCORE), OPTIONS, result) == ("#1", "#2")
-    resolved = after_draw(PollRules(VotingMethod.SCORE), OPTIONS, result, (), ("#2", "#1"))
+    assert list_draw_pool(PollRules(VotingMethod.SCORE), OPTIONS, result) == ("#1", "#2")
+    resolved = apply_draw(PollRules(VotingMethod.SCORE), OPTIONS, result, (), ("#2", "#1"))
     assert (resolved.passed, resolved.winners) == (True, ("#2",))
 
 
 def test_no_draw_if_no_tied_option_could_pass() -> None:
     rules = PollRules(VotingMethod.CHOICE, group_threshold=Threshold.parse(">=1/2 of cast"))
     result = count_by_rules(rules, government={"#1": 2, "#2": 1, "#3": 1}, civil={"#1": 1, "#2": 2, "#3": 0})
-    assert to_draw(rules, OPTIONS, result) == ()
+    assert list_draw_pool(rules, OPTIONS, result) == ()
 
 
 def test_drawn_option_must_still_meet_group_threshold() -> None:
@@ -63,9 +63,9 @@ def test_drawn_option_must_still_meet_group_threshold() -> None:
     result = count_by_rules(
         rules, government={"#1": 2, "#2": 3}, civil={"#1": 2, "#2": 2}, tech={"#1": 2, "#2": 1, "#3": 1}
     )
-    assert to_draw(rules, OPTIONS, result) == ("#1", "#2")
-    assert after_draw(rules, OPTIONS, result, (), ("#1", "#2")).passed
-    missed = after_draw(rules, OPTIONS, result, (), ("#2", "#1"))
+    assert list_draw_pool(rules, OPTIONS, result) == ("#1", "#2")
+    assert apply_draw(rules, OPTIONS, result, (), ("#1", "#2")).passed
+    missed = apply_draw(rules, OPTIONS, result, (), ("#2", "#1"))
     assert (missed.passed, missed.winners) == (False, ())
 
 
@@ -84,22 +84,25 @@ def test_drawn_option_must_still_meet_group_threshold() -> None:
     ],
 )
 def test_no_draw_without_a_decisive_tie(rules: PollRules, ballots: Mapping[str, int]) -> None:
-    sizes = roll(government=6)
-    assert to_draw(rules, OPTIONS, tally(rules, OPTIONS, sizes, counts(government=ballots))) == ()
+    sizes = make_roll(government=6)
+    assert (
+        list_draw_pool(rules, OPTIONS, count_poll(rules, OPTIONS, sizes, make_counts(government=ballots)))
+        == ()
+    )
 
 
 def test_debian_tie_needs_casting_vote() -> None:
     rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN)
     result = count_by_rules(rules, government={"#1>#2>#3": 3, "#2>#1>#3": 3})
-    assert to_draw(rules, OPTIONS, result) == ()
-    assert to_declare(rules, result)
+    assert list_draw_pool(rules, OPTIONS, result) == ()
+    assert needs_determination(rules, result)
 
 
 def test_draw_fills_all_seats_if_no_ballot_is_valid() -> None:
     rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.SCOTTISH_STV, places=2)
     result = count_by_rules(rules, government={"#1=#2=#3": 4})
-    assert to_draw(rules, OPTIONS, result) == ("#1", "#2", "#3")
-    resolved = after_draw(rules, OPTIONS, result, (("#1=#2=#3", 4),), ("#3", "#1", "#2"))
+    assert list_draw_pool(rules, OPTIONS, result) == ("#1", "#2", "#3")
+    resolved = apply_draw(rules, OPTIONS, result, (("#1=#2=#3", 4),), ("#3", "#1", "#2"))
     assert (resolved.passed, resolved.winners) == (True, ("#3", "#1"))
 
 
@@ -114,7 +117,7 @@ def ranked_poll_strategy(draw: st.DrawFn) -> tuple[PollRules, tuple[RollSize, ..
     places = draw(st.integers(1, 2)) if counting is TallyMethod.SCOTTISH_STV else 1
     return (
         PollRules(VotingMethod.RANKED, counting=counting, places=places),
-        roll(north=30, south=30),
+        make_roll(north=30, south=30),
         draw(_ROWS),
     )
 
@@ -123,8 +126,10 @@ def recount_winners(
     rules: PollRules, ranking_counts: Sequence[tuple[str, int]], sources: Sequence[str]
 ) -> tuple[str, ...]:
     """Return the winners according to `convenor count`, which is independent of polls."""
-    election = BallotSet(OPTIONS, {Ranked(tiers_of(choice)): n for choice, n in ranking_counts}, rules.places)
-    return tuple(f"#{winner + 1}" for winner in count(election, str(rules.counting), sources).winners)
+    election = BallotSet(
+        OPTIONS, {RankedBallot(parse_tiers(choice)): n for choice, n in ranking_counts}, rules.places
+    )
+    return tuple(f"#{winner + 1}" for winner in count_by_rule(election, str(rules.counting), sources).winners)
 
 
 @given(
@@ -138,17 +143,17 @@ def test_draw_fills_all_seats_and_matches_independent_recount(
     numbers: tuple[int, int],
 ) -> None:
     rules, sizes, rows = case
-    result = tally(rules, OPTIONS, sizes, rows)
-    pool = to_draw(rules, OPTIONS, result)
+    result = count_poll(rules, OPTIONS, sizes, rows)
+    pool = list_draw_pool(rules, OPTIONS, result)
     assert bool(pool) == (not result.passed)
     if not pool:
         return
-    ranking_counts = rankings(rules, rows)
+    ranking_counts = count_rankings(rules, rows)
     shuffle.shuffle(rows)
-    assert rankings(rules, rows) == ranking_counts  # The order of the ballots is irrelevant.
+    assert count_rankings(rules, rows) == ranking_counts  # The order of the ballots is irrelevant.
     sources = tuple(map(str, numbers))
     order = tuple(pool[number - 1] for number in draw_order(sources, len(pool)))
-    resolved = after_draw(rules, OPTIONS, result, ranking_counts, order)
+    resolved = apply_draw(rules, OPTIONS, result, ranking_counts, order)
     assert resolved.passed
     assert len(resolved.winners) == rules.places
     tied = {option_key for option_key, _ in result.verdict.answers}
@@ -161,5 +166,5 @@ def test_draw_fills_all_seats_and_matches_independent_recount(
 def test_draw_elects_only_a_tied_option(order: list[str], votes: int) -> None:
     rules = PollRules(VotingMethod.CHOICE, quorum=Fraction(1, 2))
     result = count_by_rules(rules, government={"#1": votes, "#3": votes, "#2": votes - 1})
-    resolved = after_draw(rules, OPTIONS, result, (), order)
+    resolved = apply_draw(rules, OPTIONS, result, (), order)
     assert resolved.winners == (min(("#1", "#3"), key=order.index),)

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from bot.i18n.input_words import known, reading_in
+from bot.i18n.input_words import list_typing_languages, use_input_languages
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
-from commands.polls.rules.email_votes import read_written, written_choices
-from commands.polls.rules.methods import AGREE, ASIDE, NO, YES, VotingMethod
+from commands.polls.rules.email_votes import list_email_choices, parse_email_vote
+from commands.polls.rules.methods import AGREE, NO, STAND_ASIDE, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.views import labels
-from tests.support.table_cases import each_row
+from tests.support.table_cases import parametrize_rows
 
 SIGNATURE = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Internet Governance, Oslo\n+47 22 33 44"
 
@@ -38,11 +38,11 @@ SIGNATURE = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for 
     ],
 )
 def test_unambiguous_reply_is_a_vote(text: str, choice: str, reason: str) -> None:
-    with reading_in(*known()):
-        assert read_written(PollRules(VotingMethod.VOTE), (), text) == (choice, reason)
+    with use_input_languages(*list_typing_languages()):
+        assert parse_email_vote(PollRules(VotingMethod.VOTE), (), text) == (choice, reason)
 
 
-@each_row(
+@parametrize_rows(
     "text",
     [
         "Yes, I will look at it",
@@ -73,7 +73,7 @@ def test_unambiguous_reply_is_a_vote(text: str, choice: str, reason: str) -> Non
     ],
 )
 def test_ambiguous_reply_is_not_a_vote(text: str) -> None:
-    assert read_written(PollRules(VotingMethod.VOTE), (), text) is None
+    assert parse_email_vote(PollRules(VotingMethod.VOTE), (), text) is None
 
 
 def test_replies_follow_the_voting_method() -> None:
@@ -82,17 +82,17 @@ def test_replies_follow_the_voting_method() -> None:
         PollRules(VotingMethod.CHOICE),
         ("Rome", "Oslo"),
     )
-    assert read_written(consent, (), "I agree") == (AGREE, "")
-    assert read_written(consent, (), "stand aside") == (ASIDE, "")
-    assert read_written(consent, (), "object because it is late") is None
-    assert read_written(choice, cities, "2") == ("#2", "")
-    assert read_written(choice, cities, "3") is None
-    assert not written_choices(PollRules(VotingMethod.RANKED), cities)
+    assert parse_email_vote(consent, (), "I agree") == (AGREE, "")
+    assert parse_email_vote(consent, (), "stand aside") == (STAND_ASIDE, "")
+    assert parse_email_vote(consent, (), "object because it is late") is None
+    assert parse_email_vote(choice, cities, "2") == ("#2", "")
+    assert parse_email_vote(choice, cities, "3") is None
+    assert not list_email_choices(PollRules(VotingMethod.RANKED), cities)
 
 
 @pytest.mark.parametrize("language", ["en", "fr"])
-@pytest.mark.parametrize("method", [VotingMethod.VOTE, VotingMethod.CONSENT, VotingMethod.CALL])
+@pytest.mark.parametrize("method", [VotingMethod.VOTE, VotingMethod.CONSENT, VotingMethod.CONSENSUS_CALL])
 def test_choices_offered_in_email_are_accepted(method: VotingMethod, language: str) -> None:
-    for choice in written_choices(PollRules(method)):
+    for choice in list_email_choices(PollRules(method)):
         shown = format_text(labels.format_choice((), choice), UserLocale(language), PlainMarkup())
-        assert read_written(PollRules(method), (), shown) == (choice, "")
+        assert parse_email_vote(PollRules(method), (), shown) == (choice, "")

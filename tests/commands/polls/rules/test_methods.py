@@ -10,25 +10,32 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from bot.models.audit_chain import canonical
+from bot.models.audit_chain import to_canonical_json
 from commands.polls.handlers.closing import result_json
-from commands.polls.rules.ballots import list_choices, read_choice
-from commands.polls.rules.counting import tally, with_objectors
-from commands.polls.rules.houses import lacking, read_ways, written_ways
+from commands.polls.rules.ballots import list_choices, parse_choice
+from commands.polls.rules.counting import adjust_for_objectors, count_poll
+from commands.polls.rules.houses import format_house_thresholds, list_failing_houses, parse_house_thresholds
 from commands.polls.rules.methods import ABSTAIN, BallotType, VotingMethod
-from commands.polls.rules.options import BadOptions, ChoiceFault, InvalidChoiceError, check_options
+from commands.polls.rules.options import (
+    ChoiceErrorCode,
+    InvalidChoiceError,
+    InvalidOptionsError,
+    validate_options,
+)
 from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod
 from commands.polls.rules.results import BallotCount, PollResult, ResultRow
-from commands.polls.rules.scores import LEVELS, NONE
+from commands.polls.rules.scores import ALL_LOWEST, RATING_SCALES
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.rules.verdict import ResultReason
-from storage.polls.polls import to_everybody
-from tests.support.poll_cases import FIRST, examples, roll
-from tests.support.table_cases import each_row
+from storage.polls.polls import is_open_call_method
+from tests.support.poll_cases import BASIC_METHODS, load_examples, make_roll
+from tests.support.table_cases import parametrize_rows
 
 CITIES = ("Geneva", "Nairobi", "Montevideo")
-OTHER_METHODS = tuple(method for method in VotingMethod if method not in FIRST and not to_everybody(method))
-GROUPS = roll(government=6, civil=4, private=5)
+OTHER_METHODS = tuple(
+    method for method in VotingMethod if method not in BASIC_METHODS and not is_open_call_method(method)
+)
+GROUPS = make_roll(government=6, civil=4, private=5)
 
 
 def make_rules(method: VotingMethod, counting: TallyMethod | None = None) -> PollRules:
@@ -42,21 +49,21 @@ def make_options(method: VotingMethod) -> tuple[str, ...]:
 def count_ballots(choices: Mapping[str, int], method: VotingMethod, **rules: object) -> PollResult:
     """Count these ballots in one stakeholder group of ten voters."""
     rows = [BallotCount("all", choice, number) for choice, number in choices.items()]
-    return tally(PollRules(method, **rules), make_options(method), roll(all=10), rows)  # type: ignore[arg-type]
+    return count_poll(PollRules(method, **rules), make_options(method), make_roll(all=10), rows)  # type: ignore[arg-type]
 
 
 # Ballots
 
 
-@each_row(
+@parametrize_rows(
     ("method", "text", "stored"),
     [
         (VotingMethod.GRADIENTS, "3", "step-3"),
         (VotingMethod.GRADIENTS, "step-8", "step-8"),
-        (VotingMethod.FIST, "0", "fist-0"),
-        (VotingMethod.CALL, "abstain", ABSTAIN),
-        (VotingMethod.ROUGH, "I can live with it", "live"),
-        (VotingMethod.ROUGH, "Je peux m’en accommoder", "live"),
+        (VotingMethod.FIST_TO_FIVE, "0", "fist-0"),
+        (VotingMethod.CONSENSUS_CALL, "abstain", ABSTAIN),
+        (VotingMethod.ROUGH_CONSENSUS, "I can live with it", "live"),
+        (VotingMethod.ROUGH_CONSENSUS, "Je peux m’en accommoder", "live"),
         (VotingMethod.HOUSES, "oui", "yes"),
         (VotingMethod.RANKED, "Nairobi > Geneva = montevideo", "#2>#1=#3"),
         (VotingMethod.RANKED, "2>1", "#2>#1"),
@@ -69,11 +76,11 @@ def count_ballots(choices: Mapping[str, int], method: VotingMethod, **rules: obj
         (VotingMethod.SCORE, "5 0 3", "#1=5|#3=3"),
         (VotingMethod.SCORE, "Nairobi=4, 1=2", "#1=2|#2=4"),
         (VotingMethod.SCORE, "Nairobi 4, geneva: 2", "#1=2|#2=4"),
-        (VotingMethod.SCORE, "0,0,0", NONE),
+        (VotingMethod.SCORE, "0,0,0", ALL_LOWEST),
         (VotingMethod.SCORE, "abstain", ABSTAIN),
         (VotingMethod.HUM, "1=loud | 3=soft", "#1=loud|#3=soft"),
-        (VotingMethod.HUM, "none", NONE),
-        (VotingMethod.AVAILABILITY, "aucun", NONE),
+        (VotingMethod.HUM, "none", ALL_LOWEST),
+        (VotingMethod.AVAILABILITY, "aucun", ALL_LOWEST),
         (VotingMethod.AVAILABILITY, "yes maybe no", "#1=yes|#2=maybe"),
         (VotingMethod.AVAILABILITY, "2=peut-être", "#2=maybe"),
         (VotingMethod.AVAILABILITY, "1 yes, 3 maybe", "#1=yes|#3=maybe"),
@@ -82,47 +89,47 @@ def count_ballots(choices: Mapping[str, int], method: VotingMethod, **rules: obj
     ],
 )
 def test_valid_ballot_parses_to_stored_choice(method: VotingMethod, text: str, stored: str) -> None:
-    assert read_choice(PollRules(method), make_options(method), text) == stored
-    assert read_choice(PollRules(method), make_options(method), stored) == stored
+    assert parse_choice(PollRules(method), make_options(method), text) == stored
+    assert parse_choice(PollRules(method), make_options(method), stored) == stored
 
 
 @pytest.mark.parametrize(
     ("method", "text", "code"),
     [
-        (VotingMethod.GRADIENTS, "9", ChoiceFault.UNKNOWN),
-        (VotingMethod.FIST, "6", ChoiceFault.UNKNOWN),
-        (VotingMethod.RANKED, "1 > 2 = 1", ChoiceFault.TWICE),
-        (VotingMethod.RANKED, "1 > abstain", ChoiceFault.SEVERAL),
-        (VotingMethod.RANKED, "1 > Paris", ChoiceFault.UNKNOWN),
-        (VotingMethod.RANKED, "1 > > 2", ChoiceFault.UNKNOWN),
-        (VotingMethod.RANKED, " | ", ChoiceFault.EMPTY),
-        (VotingMethod.SCORE, "6 0 0", ChoiceFault.MARK),
-        (VotingMethod.SCORE, "5 0", ChoiceFault.MARK),
-        (VotingMethod.SCORE, "1=2, 1=3", ChoiceFault.TWICE),
-        (VotingMethod.HUM, "1=roaring", ChoiceFault.MARK),
-        (VotingMethod.HUM, "4=loud", ChoiceFault.UNKNOWN),
-        (VotingMethod.AVAILABILITY, "", ChoiceFault.EMPTY),
+        (VotingMethod.GRADIENTS, "9", ChoiceErrorCode.UNKNOWN),
+        (VotingMethod.FIST_TO_FIVE, "6", ChoiceErrorCode.UNKNOWN),
+        (VotingMethod.RANKED, "1 > 2 = 1", ChoiceErrorCode.DUPLICATE),
+        (VotingMethod.RANKED, "1 > abstain", ChoiceErrorCode.TOO_MANY),
+        (VotingMethod.RANKED, "1 > Paris", ChoiceErrorCode.UNKNOWN),
+        (VotingMethod.RANKED, "1 > > 2", ChoiceErrorCode.UNKNOWN),
+        (VotingMethod.RANKED, " | ", ChoiceErrorCode.EMPTY),
+        (VotingMethod.SCORE, "6 0 0", ChoiceErrorCode.INVALID_RATING),
+        (VotingMethod.SCORE, "5 0", ChoiceErrorCode.INVALID_RATING),
+        (VotingMethod.SCORE, "1=2, 1=3", ChoiceErrorCode.DUPLICATE),
+        (VotingMethod.HUM, "1=roaring", ChoiceErrorCode.INVALID_RATING),
+        (VotingMethod.HUM, "4=loud", ChoiceErrorCode.UNKNOWN),
+        (VotingMethod.AVAILABILITY, "", ChoiceErrorCode.EMPTY),
     ],
 )
-def test_invalid_ballot_is_rejected(method: VotingMethod, text: str, code: ChoiceFault) -> None:
+def test_invalid_ballot_is_rejected(method: VotingMethod, text: str, code: ChoiceErrorCode) -> None:
     with pytest.raises(InvalidChoiceError) as error:
-        read_choice(PollRules(method), make_options(method), text)
-    assert error.value.fault is code
+        parse_choice(PollRules(method), make_options(method), text)
+    assert error.value.code is code
 
 
 def test_ranked_and_rated_labels_cannot_contain_separators() -> None:
-    for ballot_type in (BallotType.RANKING, BallotType.MARKS):
+    for ballot_type in (BallotType.RANKING, BallotType.RATINGS):
         for label in ("A > B", "x=1"):
-            with pytest.raises(BadOptions):
-                check_options((label, "Nairobi"), ballot_type)
-    check_options(("A > B", "x=1"), BallotType.OPTION)
+            with pytest.raises(InvalidOptionsError):
+                validate_options((label, "Nairobi"), ballot_type)
+    validate_options(("A > B", "x=1"), BallotType.SINGLE_OPTION)
 
 
 @cache
 def choice_strategy(method: VotingMethod) -> st.SearchStrategy[str]:
     """Generate any stored choice of a poll with `CITIES`."""
     numbers = ("#1", "#2", "#3")
-    match method.traits.form:
+    match method.traits.ballot_type:
         case BallotType.RANKING:
             cuts = st.lists(st.sampled_from(">="), min_size=2, max_size=2)
             ranked = st.tuples(st.permutations(numbers), st.integers(1, 3), cuts).map(
@@ -133,10 +140,10 @@ def choice_strategy(method: VotingMethod) -> st.SearchStrategy[str]:
                     )
                 )
             )
-            return ranked.map(lambda text: read_choice(PollRules(method), CITIES, text)) | st.just(ABSTAIN)
-        case BallotType.MARKS:
-            row = st.lists(st.sampled_from(LEVELS[method]), min_size=3, max_size=3)
-            return row.map(lambda ratings: read_choice(PollRules(method), CITIES, " ".join(ratings)))
+            return ranked.map(lambda text: parse_choice(PollRules(method), CITIES, text)) | st.just(ABSTAIN)
+        case BallotType.RATINGS:
+            row = st.lists(st.sampled_from(RATING_SCALES[method]), min_size=3, max_size=3)
+            return row.map(lambda ratings: parse_choice(PollRules(method), CITIES, " ".join(ratings)))
         case _:
             return st.sampled_from(list_choices(PollRules(method)))
 
@@ -149,7 +156,7 @@ cases = st.sampled_from(
 @given(st.data(), st.sampled_from(OTHER_METHODS))
 def test_stored_choice_parses_to_itself(data: st.DataObject, method: VotingMethod) -> None:
     stored = data.draw(choice_strategy(method))
-    assert read_choice(PollRules(method), make_options(method), stored) == stored
+    assert parse_choice(PollRules(method), make_options(method), stored) == stored
 
 
 # Properties of every method
@@ -170,13 +177,13 @@ def test_result_is_independent_of_ballot_order_and_grouping(
     method, rules = case[0], make_rules(*case)
     cast = draw_ballots(data, method)
     rows = [BallotCount(group, choice, 1) for group, choice in cast]
-    result = tally(rules, make_options(method), GROUPS, rows)
-    assert tally(rules, make_options(method), GROUPS, data.draw(st.permutations(rows))) == result
+    result = count_poll(rules, make_options(method), GROUPS, rows)
+    assert count_poll(rules, make_options(method), GROUPS, data.draw(st.permutations(rows))) == result
     summed: dict[tuple[str, str], int] = {}
     for item in cast:
         summed[item] = summed.get(item, 0) + 1
     aggregated = [BallotCount(*item, number) for item, number in summed.items()]
-    assert tally(rules, make_options(method), GROUPS, aggregated) == result
+    assert count_poll(rules, make_options(method), GROUPS, aggregated) == result
 
 
 @settings(max_examples=20)
@@ -186,9 +193,9 @@ def test_result_and_rules_round_trip_through_json(
 ) -> None:
     method, rules = case[0], make_rules(*case)
     rows = [BallotCount(group, choice, 1) for group, choice in draw_ballots(data, method)]
-    result = tally(rules, make_options(method), GROUPS, rows)
+    result = count_poll(rules, make_options(method), GROUPS, rows)
     assert result_json.load_result(result_json.dump_result(result)) == result
-    assert canonical(result_json.to_audit_facts(result))
+    assert to_canonical_json(result_json.to_audit_facts(result))
     assert PollRules.from_json(rules.to_json()) == rules
 
 
@@ -198,13 +205,13 @@ def test_abstention_can_be_disallowed(method: VotingMethod) -> None:
     assert ABSTAIN not in list_choices(rules, options)
     if ABSTAIN in list_choices(PollRules(method), options):
         with pytest.raises(InvalidChoiceError):
-            read_choice(rules, options, "abstain")
+            parse_choice(rules, options, "abstain")
 
 
 @pytest.mark.parametrize(
     ("method", "votes", "objectors", "counted"),
     [
-        (VotingMethod.CALL, {"agree": 3}, {"agree": 1, "": 2}, {"agree": 2, "object": 3}),
+        (VotingMethod.CONSENSUS_CALL, {"agree": 3}, {"agree": 1, "": 2}, {"agree": 2, "object": 3}),
         (VotingMethod.CONSENT, {"agree": 3, "object": 1}, {"object": 1}, {"agree": 3, "object": 1}),
         (
             VotingMethod.VOTE,
@@ -220,7 +227,7 @@ def test_objector_never_counts_in_favor(
     rows, choices = (
         [BallotCount("all", *item) for item in by_choice.items()] for by_choice in (votes, objectors)
     )
-    actual = with_objectors(PollRules(method), rows, choices)
+    actual = adjust_for_objectors(PollRules(method), rows, choices)
     assert {row.choice: row.ballots for row in actual} == counted
 
 
@@ -237,23 +244,28 @@ def test_gradients_need_majority_and_no_veto() -> None:
 
 
 def test_fist_to_five_needs_three_fingers_from_everyone() -> None:
-    assert count_ballots({"fist-3": 5, "abstain": 5}, VotingMethod.FIST).passed
-    assert not count_ballots({"abstain": 5}, VotingMethod.FIST).passed
-    assert count_ballots({"fist-5": 9, "fist-2": 1}, VotingMethod.FIST).verdict.case is ResultReason.BLOCKED
+    assert count_ballots({"fist-3": 5, "abstain": 5}, VotingMethod.FIST_TO_FIVE).passed
+    assert not count_ballots({"abstain": 5}, VotingMethod.FIST_TO_FIVE).passed
+    assert (
+        count_ballots({"fist-5": 9, "fist-2": 1}, VotingMethod.FIST_TO_FIVE).verdict.case
+        is ResultReason.BLOCKED
+    )
 
 
 def test_silence_counts_as_assent() -> None:
-    assert count_ballots({}, VotingMethod.LAZY).passed
-    assert not count_ballots({"agree": 9, "object": 1}, VotingMethod.LAZY).passed
-    assert count_ballots({"abstain": 3}, VotingMethod.CALL).passed
-    assert count_ballots({"agree": 2}, VotingMethod.CALL, least=2).passed
-    assert count_ballots({}, VotingMethod.CALL, least=2).passed
-    assert not count_ballots({"agree": 1}, VotingMethod.CALL, threshold=Threshold.parse("1/3 of roll")).passed
+    assert count_ballots({}, VotingMethod.LAZY_CONSENSUS).passed
+    assert not count_ballots({"agree": 9, "object": 1}, VotingMethod.LAZY_CONSENSUS).passed
+    assert count_ballots({"abstain": 3}, VotingMethod.CONSENSUS_CALL).passed
+    assert count_ballots({"agree": 2}, VotingMethod.CONSENSUS_CALL, least=2).passed
+    assert count_ballots({}, VotingMethod.CONSENSUS_CALL, least=2).passed
+    assert not count_ballots(
+        {"agree": 1}, VotingMethod.CONSENSUS_CALL, threshold=Threshold.parse("1/3 of roll")
+    ).passed
 
 
 def test_rough_consensus_needs_determination() -> None:
-    nearly = count_ballots({"live": 9, "object": 1}, VotingMethod.ROUGH)
-    assert (nearly.passed, nearly.verdict.case) == (False, ResultReason.TO_DECLARE)
+    nearly = count_ballots({"live": 9, "object": 1}, VotingMethod.ROUGH_CONSENSUS)
+    assert (nearly.passed, nearly.verdict.case) == (False, ResultReason.NEEDS_DETERMINATION)
 
 
 def test_hum_reports_volume_only_with_five_voters() -> None:
@@ -288,11 +300,11 @@ def test_tied_ranked_poll_reports_tied_options() -> None:
 
 
 def test_debian_default_option_wins_without_quorum() -> None:
-    ten = roll(all=10)  # 3Q is 4.74, so the quorum is five.
+    ten = make_roll(all=10)  # 3Q is 4.74, so the quorum is five.
     rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.DEBIAN)
-    enough = tally(rules, CITIES, ten, [BallotCount("all", "#1>#3", 5)])
+    enough = count_poll(rules, CITIES, ten, [BallotCount("all", "#1>#3", 5)])
     assert (enough.passed, enough.winners) == (True, ("#1",))
-    short = tally(rules, CITIES, ten, [BallotCount("all", "#1>#3", 4)])
+    short = count_poll(rules, CITIES, ten, [BallotCount("all", "#1>#3", 4)])
     assert (short.passed, short.winners) == (False, ("#3",))
 
 
@@ -308,7 +320,7 @@ def test_large_election_has_winners(counting: TallyMethod) -> None:
     rules = PollRules(
         VotingMethod.RANKED, counting=counting, places=5 if counting is TallyMethod.SCOTTISH_STV else 1
     )
-    result = tally(rules, options, roll(all=1000), ballot_counts)
+    result = count_poll(rules, options, make_roll(all=1000), ballot_counts)
     assert result.winners
 
 
@@ -328,7 +340,7 @@ def is_carried(alternatives: str, yes: Sequence[int]) -> bool:
         ResultRow("", seats, seats, votes, counts=(("yes", votes),))
         for seats, votes in zip(COUNCIL, yes, strict=True)
     ]
-    return not lacking(read_ways(alternatives), houses)
+    return not list_failing_houses(parse_house_thresholds(alternatives), houses)
 
 
 @pytest.mark.parametrize(
@@ -352,18 +364,18 @@ def test_house_thresholds_match_gnso_minimums(alternatives: str, minimums: list[
 
 
 def test_house_thresholds_match_published_table() -> None:
-    table = {row["id"]: row for row in examples("gnso-council")["thresholds"]}
+    table = {row["id"]: row for row in load_examples("gnso-council")["thresholds"]}
     assert is_carried(MOTIONS["default"], (table["default"]["CPH"], table["default"]["NCPH"]))
     item = table["issue_report"]["each"]
     assert is_carried(MOTIONS["issue_report"], (item["CPH"], item["NCPH"]))
 
 
 def test_only_non_empty_stakeholder_groups_are_houses() -> None:
-    rules = PollRules(VotingMethod.HOUSES, houses=read_ways("2/3 each"))
-    voter_roll = (*roll(north=6, south=9, empty=0), RollSize("", 3, 3))
+    rules = PollRules(VotingMethod.HOUSES, houses=parse_house_thresholds("2/3 each"))
+    voter_roll = (*make_roll(north=6, south=9, empty=0), RollSize("", 3, 3))
     rows = [BallotCount("north", "yes", 4), BallotCount("south", "yes", 6)]
-    assert tally(rules, (), voter_roll, [*rows, BallotCount("", "no", 3)]).passed
-    short = tally(
+    assert count_poll(rules, (), voter_roll, [*rows, BallotCount("", "no", 3)]).passed
+    short = count_poll(
         rules, (), voter_roll, [rows[0], BallotCount("south", "yes", 5), BallotCount("south", "abstain", 4)]
     )
     assert not short.passed  # An abstention counts as not in favour.
@@ -373,16 +385,18 @@ def test_only_non_empty_stakeholder_groups_are_houses() -> None:
     "text", ["2/3 each | 3/4 and 1/2", ">1/3 each or >2/3 one", "1/2", "2/3 of voting each"]
 )
 def test_house_thresholds_round_trip_through_text(text: str) -> None:
-    alternatives = read_ways(text)
-    assert read_ways(written_ways(alternatives)) == alternatives
+    alternatives = parse_house_thresholds(text)
+    assert parse_house_thresholds(format_house_thresholds(alternatives)) == alternatives
 
 
 @pytest.mark.parametrize("text", ["", "each", "2/3 and", "3/2 each", "|"])
 def test_invalid_house_thresholds_are_rejected(text: str) -> None:
     with pytest.raises(ValueError):
-        read_ways(text)
+        parse_house_thresholds(text)
 
 
 def test_motion_fails_without_houses() -> None:
     unaffiliated = (RollSize("", 4, 4),)
-    assert not tally(PollRules(VotingMethod.HOUSES), (), unaffiliated, [BallotCount("", "yes", 4)]).passed
+    assert not count_poll(
+        PollRules(VotingMethod.HOUSES), (), unaffiliated, [BallotCount("", "yes", 4)]
+    ).passed

@@ -10,19 +10,25 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.models.charter_values import read_turnout
-from commands.governance.charters.lookup import presets
-from commands.polls.rules.counting import tally
-from commands.polls.rules.early_close import is_certain
+from bot.models.charter_values import parse_quorum_rule
+from commands.governance.charters.lookup import load_presets
+from commands.polls.rules.counting import count_poll
+from commands.polls.rules.early_close import is_result_certain
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules
-from commands.polls.rules.quorum import NONE_APART, Apart, after_workdays, needed, votes_that_decide
+from commands.polls.rules.quorum import (
+    NO_EXCLUSIONS,
+    QuorumExclusions,
+    add_working_time,
+    calculate_decision_quorum,
+    calculate_effective_quorum,
+)
 from commands.polls.rules.thresholds import MAJORITY, Threshold
 from commands.polls.rules.verdict import ResultReason
-from tests.support.poll_cases import counts, roll
-from tests.support.table_cases import each_row
+from tests.support.poll_cases import make_counts, make_roll
+from tests.support.table_cases import parametrize_rows
 
-DEFAULT_RULE = read_turnout("1/2, or the usual number after 3 days")
+DEFAULT_RULE = parse_quorum_rule("1/2, or the usual number after 3 days")
 THREE_DAYS = timedelta(days=3)
 
 
@@ -46,19 +52,19 @@ THREE_DAYS = timedelta(days=3)
     ],
 )
 def test_default_quorum_depends_on_group_size(voters: int, initial: int, reduced: int) -> None:
-    actual = needed(DEFAULT_RULE, voters, VotingMethod.VOTE)
-    assert (actual.at_once, actual.later) == (initial, reduced)
+    actual = calculate_decision_quorum(DEFAULT_RULE, voters, VotingMethod.VOTE)
+    assert (actual.initial, actual.reduced) == (initial, reduced)
 
 
 def test_reduced_consent_quorum_is_one_in_small_group() -> None:
     assert (
-        needed(DEFAULT_RULE, 12, VotingMethod.CALL).later
-        == needed(DEFAULT_RULE, 12, VotingMethod.CONSENT).later
+        calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENSUS_CALL).reduced
+        == calculate_decision_quorum(DEFAULT_RULE, 12, VotingMethod.CONSENT).reduced
         == 1
     )
     assert (
-        needed(DEFAULT_RULE, 55, VotingMethod.CALL).later
-        == needed(DEFAULT_RULE, 55, VotingMethod.CONSENT).later
+        calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENSUS_CALL).reduced
+        == calculate_decision_quorum(DEFAULT_RULE, 55, VotingMethod.CONSENT).reduced
         == 11
     )
 
@@ -73,28 +79,28 @@ def test_reduced_consent_quorum_is_one_in_small_group() -> None:
     ],
 )
 def test_custom_quorum_overrides_default(text: str, voters: int, initial: int, reduced: int) -> None:
-    assert str(read_turnout(text)) == text
+    assert str(parse_quorum_rule(text)) == text
     for method in (VotingMethod.VOTE, VotingMethod.CONSENT):
-        actual = needed(read_turnout(text), voters, method)
-        assert (actual.at_once, actual.later) == (initial, reduced)
+        actual = calculate_decision_quorum(parse_quorum_rule(text), voters, method)
+        assert (actual.initial, actual.reduced) == (initial, reduced)
 
 
 @pytest.mark.parametrize(
     ("quorum", "seats", "exclusions", "expected"),
     [
-        (0, 12, Apart(asker=True), 0),  # There is no decision quorum.
-        (3, 12, Apart(asker=True), 3),
-        (1, 12, Apart(), 1),
-        (1, 12, Apart(asker=True), 2),  # The proposer cannot decide alone...
-        (1, 1, Apart(asker=True), 1),  # ...unless they are the only voter.
-        (6, 13, Apart(others=1), 7),  # A new member cannot make up the quorum.
-        (1, 2, Apart(others=1, asker=True), 2),  # The whole roll always suffices.
+        (0, 12, QuorumExclusions(proposer_voted=True), 0),  # There is no decision quorum.
+        (3, 12, QuorumExclusions(proposer_voted=True), 3),
+        (1, 12, QuorumExclusions(), 1),
+        (1, 12, QuorumExclusions(proposer_voted=True), 2),  # The proposer cannot decide alone...
+        (1, 1, QuorumExclusions(proposer_voted=True), 1),  # ...unless they are the only voter.
+        (6, 13, QuorumExclusions(excluded_votes=1), 7),  # A new member cannot make up the quorum.
+        (1, 2, QuorumExclusions(excluded_votes=1, proposer_voted=True), 2),  # The whole roll always suffices.
     ],
 )
 def test_excluded_votes_raise_effective_quorum(
-    quorum: int, seats: int, exclusions: Apart, expected: int
+    quorum: int, seats: int, exclusions: QuorumExclusions, expected: int
 ) -> None:
-    assert votes_that_decide(quorum, seats, exclusions) == expected
+    assert calculate_effective_quorum(quorum, seats, exclusions) == expected
 
 
 @pytest.mark.parametrize(
@@ -110,37 +116,40 @@ def test_waiting_period_skips_weekend(start: str, timezone: str, end: str) -> No
     offset = {"Africa/Nairobi": 3, "+05:30": 5.5}[timezone]
     begins, ends = (datetime.fromisoformat(value).replace(tzinfo=UTC) for value in (start, end))
     shift = timedelta(hours=offset)
-    assert after_workdays(begins - shift, THREE_DAYS, timezone) == ends - shift
+    assert add_working_time(begins - shift, THREE_DAYS, timezone) == ends - shift
 
 
 def test_weekend_days_depend_on_country() -> None:
     thursday = datetime(2026, 12, 3, 9, tzinfo=UTC)
-    assert after_workdays(thursday, THREE_DAYS, "Africa/Cairo") == thursday + timedelta(days=5)
-    assert after_workdays(thursday, THREE_DAYS, "Africa/Nairobi") == thursday + timedelta(days=5)
+    assert add_working_time(thursday, THREE_DAYS, "Africa/Cairo") == thursday + timedelta(days=5)
+    assert add_working_time(thursday, THREE_DAYS, "Africa/Nairobi") == thursday + timedelta(days=5)
     friday = thursday + timedelta(days=1)
-    assert after_workdays(friday, THREE_DAYS, "Africa/Cairo") == datetime(2026, 12, 8, 22, tzinfo=UTC)
+    assert add_working_time(friday, THREE_DAYS, "Africa/Cairo") == datetime(2026, 12, 8, 22, tzinfo=UTC)
 
 
 @given(st.integers(0, 365 * 24 * 60), st.integers(1, 10))
 def test_waiting_period_is_never_shortened_and_ends_on_working_day(minutes: int, days: int) -> None:
     start = datetime(2026, 1, 1, tzinfo=UTC) + timedelta(minutes=minutes)
-    end = after_workdays(start, timedelta(days=days), "America/New_York")
+    end = add_working_time(start, timedelta(days=days), "America/New_York")
     assert end - start >= timedelta(days=days, hours=-1)  # Daylight saving time.
     assert (end - timedelta(seconds=1)).astimezone(ZoneInfo("America/New_York")).weekday() < 5
 
 
 def test_result_below_decision_quorum_is_non_binding() -> None:
-    voter_roll, rules = roll(all=12), PollRules(VotingMethod.VOTE, turnout=3)
-    two = tally(rules, (), voter_roll, counts(all={"yes": 2}))
-    assert (two.passed, two.too_few_decide, two.verdict.case) == (False, True, ResultReason.PASSED)
-    three = tally(rules, (), voter_roll, counts(all={"yes": 2, "no": 1}))
-    assert (three.passed, three.too_few_decide) == (True, False)
+    voter_roll, rules = make_roll(all=12), PollRules(VotingMethod.VOTE, turnout=3)
+    two = count_poll(rules, (), voter_roll, make_counts(all={"yes": 2}))
+    assert (two.passed, two.is_below_decision_quorum, two.verdict.case) == (False, True, ResultReason.PASSED)
+    three = count_poll(rules, (), voter_roll, make_counts(all={"yes": 2, "no": 1}))
+    assert (three.passed, three.is_below_decision_quorum) == (True, False)
 
 
 def test_secret_result_below_decision_quorum_is_withheld() -> None:
     """Even a non-binding result would reveal how individuals voted."""
-    result = tally(
-        PollRules(VotingMethod.VOTE, turnout=6, secret=True), (), roll(a=8, b=4), counts(a={"yes": 4})
+    result = count_poll(
+        PollRules(VotingMethod.VOTE, turnout=6, secret=True),
+        (),
+        make_roll(a=8, b=4),
+        make_counts(a={"yes": 4}),
     )
     assert (result.verdict.case, result.verdict.needed, result.verdict.yes) == (ResultReason.WITHHELD, 6, 0)
     assert result.overall.counts == ()
@@ -149,15 +158,15 @@ def test_secret_result_below_decision_quorum_is_withheld() -> None:
 
 def test_silence_does_not_meet_decision_quorum() -> None:
     assert (
-        tally(PollRules(VotingMethod.CALL, turnout=1), (), roll(all=5), []).verdict.case
+        count_poll(PollRules(VotingMethod.CONSENSUS_CALL, turnout=1), (), make_roll(all=5), []).verdict.case
         is ResultReason.NOBODY_VOTED
     )
 
 
-@each_row("preset", presets())
+@parametrize_rows("preset", load_presets())
 def test_no_preset_lets_one_voter_decide_immediately(preset: str) -> None:
     """Every binding preset requires a number of votes or a minimum voting period."""
-    terms = presets()[preset].terms
+    terms = load_presets()[preset].policy
     is_of_roll = terms.threshold.endswith("of roll") or terms.roll_quorum
     if terms.binding is not False:
         assert terms.turnout or terms.minimum or (terms.least or 0) >= 3 or is_of_roll, preset
@@ -180,18 +189,20 @@ def test_no_preset_lets_one_voter_decide_immediately(preset: str) -> None:
         ),  # The poll is not yet quorate.
         (PollRules(VotingMethod.CHOICE, turnout=3), {"#1": 7}, True),
         (PollRules(VotingMethod.CHOICE, turnout=3), {"#1": 5, "#2": 3}, False),
-        (PollRules(VotingMethod.CALL, turnout=1), {"agree": 11}, False),  # Anyone can still object.
+        (PollRules(VotingMethod.CONSENSUS_CALL, turnout=1), {"agree": 11}, False),  # Anyone can still object.
         (PollRules(VotingMethod.VOTE, secret=True), {"yes": 7}, False),
     ],
 )
 def test_result_is_certain_if_remaining_votes_cannot_change_it(
     rules: PollRules, ballots: dict[str, int], certain: bool
 ) -> None:
-    actual = is_certain(rules, ("Geneva", "Nairobi"), roll(all=12), counts(all=ballots), NONE_APART)
+    actual = is_result_certain(
+        rules, ("Geneva", "Nairobi"), make_roll(all=12), make_counts(all=ballots), NO_EXCLUSIONS
+    )
     assert actual is certain
 
 
 def test_result_is_uncertain_while_a_stakeholder_group_can_block() -> None:
-    balanced, groups = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY), roll(a=8, b=2)
-    assert not is_certain(balanced, (), groups, counts(a={"yes": 8}), NONE_APART)
-    assert is_certain(balanced, (), groups, counts(a={"yes": 8}, b={"yes": 2}), NONE_APART)
+    balanced, groups = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY), make_roll(a=8, b=2)
+    assert not is_result_certain(balanced, (), groups, make_counts(a={"yes": 8}), NO_EXCLUSIONS)
+    assert is_result_certain(balanced, (), groups, make_counts(a={"yes": 8}, b={"yes": 2}), NO_EXCLUSIONS)

@@ -6,25 +6,25 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from commands.polls.rules.ballots import read_choice
-from commands.polls.rules.methods import STEPS, BallotType, VotingMethod
-from commands.polls.rules.options import BadOptions, check_options
+from commands.polls.rules.ballots import parse_choice
+from commands.polls.rules.methods import GRADIENT_STEPS, BallotType, VotingMethod
+from commands.polls.rules.options import InvalidOptionsError, validate_options
 from commands.polls.rules.poll_rules import PollRules
 
 
 @given(st.lists(st.text("abcde 18f,-'", min_size=1, max_size=9), min_size=8, max_size=8))
 def test_custom_labels_match_their_steps(labels: list[str]) -> None:
     try:
-        check_options(labels, BallotType.ANSWER)
-    except BadOptions:
+        validate_options(labels, BallotType.FIXED_CHOICE)
+    except InvalidOptionsError:
         return
-    for step, label in zip(STEPS, labels, strict=True):
-        assert read_choice(PollRules(VotingMethod.GRADIENTS), labels, f" {label.upper()} ") == step
-        assert read_choice(PollRules(VotingMethod.GRADIENTS), labels, step) == step
-        assert read_choice(PollRules(VotingMethod.GRADIENTS), labels, step.removeprefix("step-")) == step
+    for step, label in zip(GRADIENT_STEPS, labels, strict=True):
+        assert parse_choice(PollRules(VotingMethod.GRADIENTS), labels, f" {label.upper()} ") == step
+        assert parse_choice(PollRules(VotingMethod.GRADIENTS), labels, step) == step
+        assert parse_choice(PollRules(VotingMethod.GRADIENTS), labels, step.removeprefix("step-")) == step
 
 
 @pytest.mark.parametrize("label", ["8", "#8", "step-8", "Step 8"])
 def test_label_resembling_a_step_number_is_rejected(label: str) -> None:
-    with pytest.raises(BadOptions):
-        check_options([label, *"abcdefg"], BallotType.ANSWER)
+    with pytest.raises(InvalidOptionsError):
+        validate_options([label, *"abcdefg"], BallotType.FIXED_CHOICE)

@@ -6,14 +6,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from commands.polls.rules.counting import tally
+from commands.polls.rules.counting import count_poll
 from commands.polls.rules.methods import ABSTAIN, NO, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules
 from commands.polls.rules.results import BallotCount, ResultRow
-from commands.polls.rules.secrecy import FEW, merged, without_small_numbers
+from commands.polls.rules.secrecy import MIN_ANONYMOUS_VOTES, merge_small_groups, suppress_small_counts
 from commands.polls.rules.thresholds import MAJORITY
 from commands.polls.rules.verdict import ResultReason
-from tests.support.poll_cases import OPTIONS, counts, roll
+from tests.support.poll_cases import OPTIONS, make_counts, make_roll
 
 SECRET = PollRules(VotingMethod.VOTE, secret=True)
 
@@ -37,7 +37,7 @@ def make_row(stakeholder: str, voted: int) -> ResultRow:
     ],
 )
 def test_small_stakeholder_groups_are_merged(voted: dict[str, int], together: str) -> None:
-    group_rows, merged_row = merged([make_row(name, number) for name, number in voted.items()])
+    group_rows, merged_row = merge_small_groups([make_row(name, number) for name, number in voted.items()])
     assert "".join(row.stakeholder or "" for row in group_rows if row.withheld) == together
     assert [row.voted for row in group_rows] == list(voted.values())
     assert (merged_row.count(YES) if merged_row else 0) == sum(voted[name] for name in together)
@@ -45,18 +45,20 @@ def test_small_stakeholder_groups_are_merged(voted: dict[str, int], together: st
 
 @given(st.lists(st.integers(0, 9), min_size=1, max_size=5))
 def test_small_counts_cannot_be_derived_by_subtraction(voted: list[int]) -> None:
-    group_rows, together = merged([make_row(str(index), number) for index, number in enumerate(voted)])
+    group_rows, together = merge_small_groups(
+        [make_row(str(index), number) for index, number in enumerate(voted)]
+    )
     shown = [row for row in group_rows if row.voted and not row.withheld]
-    assert all(row.voted >= FEW for row in shown)
+    assert all(row.voted >= MIN_ANONYMOUS_VOTES for row in shown)
     if together and shown:
-        assert together.voted >= FEW
+        assert together.voted >= MIN_ANONYMOUS_VOTES
 
 
 def test_merged_groups_face_threshold_together_in_secret_poll() -> None:
     rules = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY, secret=True)
-    voter_roll = roll(civil=9, private=3, youth=3)
-    votes = counts(civil={YES: 8}, private={YES: 1, NO: 2}, youth={NO: 3})
-    result = tally(rules, (), voter_roll, votes)
+    voter_roll = make_roll(civil=9, private=3, youth=3)
+    votes = make_counts(civil={YES: 8}, private={YES: 1, NO: 2}, youth={NO: 3})
+    result = count_poll(rules, (), voter_roll, votes)
     assert (result.passed, result.verdict.case) == (False, ResultReason.GROUPS_AGAINST)
     assert (result.verdict.groups, result.verdict.missed, result.verdict.asked) == ((), 1, 2)
     assert (result.verdict.yes, result.verdict.no) == (9, 5)
@@ -65,17 +67,17 @@ def test_merged_groups_face_threshold_together_in_secret_poll() -> None:
 
 
 def test_single_secret_vote_gives_no_result() -> None:
-    result = tally(SECRET, (), roll(civil=9), counts(civil={YES: 1}))
-    assert (result.verdict.case, result.verdict.needed, result.verdict.yes) == (ResultReason.QUORUM, 2, 0)
+    result = count_poll(SECRET, (), make_roll(civil=9), make_counts(civil={YES: 1}))
+    assert (result.verdict.case, result.verdict.needed, result.verdict.yes) == (ResultReason.NO_QUORUM, 2, 0)
     assert result.overall.counts == ()
     assert all(row.counts == () for row in result.lines)
 
 
 def test_public_result_of_recorded_vote_hides_small_groups() -> None:
     rules = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY)
-    result = tally(rules, (), roll(civil=9, youth=3), counts(civil={YES: 8}, youth={NO: 3}))
+    result = count_poll(rules, (), make_roll(civil=9, youth=3), make_counts(civil={YES: 8}, youth={NO: 3}))
     assert result.verdict.groups == ("youth",)
-    public = without_small_numbers(result)
+    public = suppress_small_counts(result)
     assert (public.verdict.groups, public.verdict.missed) == ((), 1)
     assert all(row.withheld for row in public.lines)
 
@@ -86,12 +88,12 @@ def test_anonymous_ballots_are_published_only_if_announced_and_numerous() -> Non
         BallotCount("youth", "#1>#2", 1),
         BallotCount("youth", "#2>#1", 1),
     ]
-    voter_roll = roll(civil=9, youth=9)
-    published = tally(
+    voter_roll = make_roll(civil=9, youth=9)
+    published = count_poll(
         PollRules(VotingMethod.RANKED, secret=True, publish=True), OPTIONS, voter_roll, rows
     ).published
     assert published == (("#1>#2", 1), ("#2>#1", 4))
-    assert not tally(PollRules(VotingMethod.RANKED, secret=True), OPTIONS, voter_roll, rows).published
-    assert not tally(
+    assert not count_poll(PollRules(VotingMethod.RANKED, secret=True), OPTIONS, voter_roll, rows).published
+    assert not count_poll(
         PollRules(VotingMethod.RANKED, secret=True, publish=True), OPTIONS, voter_roll, rows[:2]
     ).published

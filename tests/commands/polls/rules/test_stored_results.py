@@ -7,19 +7,27 @@ from dataclasses import replace
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.models.audit_chain import canonical
+from bot.models.audit_chain import to_canonical_json
 from commands.polls.handlers.closing import result_json
-from commands.polls.rules.counting import tally
+from commands.polls.rules.counting import count_poll
 from commands.polls.rules.poll_rules import PollRules, RollSize
-from tests.support.poll_cases import OPTIONS, ballots_on, rolls, rows, rules_of
+from tests.support.poll_cases import (
+    OPTIONS,
+    aggregate_ballots,
+    ballots_strategy,
+    roll_strategy,
+    rules_strategy,
+)
 
 
-@given(st.data(), rules_of(), rolls())
+@given(st.data(), rules_strategy(), roll_strategy())
 def test_result_round_trips_through_json(
     data: st.DataObject, rules: PollRules, voter_roll: tuple[RollSize, ...]
 ) -> None:
     options = OPTIONS if rules.method.has_options else ()
     rules = replace(rules, secret=data.draw(st.booleans()))
-    result = tally(rules, options, voter_roll, rows(data.draw(ballots_on(rules.method, voter_roll))))
+    result = count_poll(
+        rules, options, voter_roll, aggregate_ballots(data.draw(ballots_strategy(rules.method, voter_roll)))
+    )
     assert result_json.load_result(result_json.dump_result(result)) == result
-    assert canonical(result_json.to_audit_facts(result))
+    assert to_canonical_json(result_json.to_audit_facts(result))

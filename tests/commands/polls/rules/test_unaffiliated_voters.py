@@ -7,12 +7,12 @@ from fractions import Fraction
 from hypothesis import given
 from hypothesis import strategies as st
 
-from commands.polls.rules.counting import tally
+from commands.polls.rules.counting import count_poll
 from commands.polls.rules.methods import ABSTAIN, NO, YES, VotingMethod
 from commands.polls.rules.poll_rules import PollRules, RollSize
 from commands.polls.rules.results import BallotCount
 from commands.polls.rules.thresholds import MAJORITY
-from tests.support.poll_cases import ballots_on, rolls, rows, rules_of
+from tests.support.poll_cases import aggregate_ballots, ballots_strategy, roll_strategy, rules_strategy
 
 GROUPED = PollRules(VotingMethod.VOTE, group_threshold=MAJORITY, group_quorum=Fraction(1, 2))
 ROLL = (RollSize("government", 3, 3), RollSize("", 1, 1))
@@ -20,28 +20,28 @@ ROLL = (RollSize("government", 3, 3), RollSize("", 1, 1))
 
 def test_unaffiliated_voter_cannot_veto() -> None:
     cast = [BallotCount("government", YES, 3), BallotCount("", NO, 1)]
-    result = tally(GROUPED, (), ROLL, cast)
+    result = count_poll(GROUPED, (), ROLL, cast)
     assert result.passed
     assert result.lines[1].enough is None
     assert result.overall.count(NO) == 1
 
 
 def test_unaffiliated_ballots_count_in_total() -> None:
-    result = tally(
+    result = count_poll(
         PollRules(VotingMethod.VOTE), (), ROLL, [BallotCount("government", YES, 1), BallotCount("", NO, 1)]
     )
     assert not result.passed
 
 
-@given(st.data(), rules_of(VotingMethod.VOTE), rolls())
+@given(st.data(), rules_strategy(VotingMethod.VOTE), roll_strategy())
 def test_unaffiliated_voters_do_not_affect_group_rows(
     data: st.DataObject, rules: PollRules, voter_roll: tuple[RollSize, ...]
 ) -> None:
     extended_roll = (*voter_roll, RollSize("", 2, 2))
-    ballots = data.draw(ballots_on(VotingMethod.VOTE, voter_roll))
+    ballots = data.draw(ballots_strategy(VotingMethod.VOTE, voter_roll))
     extra = {("", seat): data.draw(st.sampled_from([YES, NO, ABSTAIN])) for seat in range(2)}
-    alone = tally(rules, (), voter_roll, rows(ballots))
-    together = tally(rules, (), extended_roll, rows({**ballots, **extra}))
+    alone = count_poll(rules, (), voter_roll, aggregate_ballots(ballots))
+    together = count_poll(rules, (), extended_roll, aggregate_ballots({**ballots, **extra}))
     assert together.lines[:-1] == alone.lines
     assert together.lines[-1].enough is None
     assert together.overall.voted == alone.overall.voted + 2

@@ -6,24 +6,26 @@ from fractions import Fraction
 
 import pytest
 
-from commands.polls.rules.counting import tally
-from commands.polls.rules.houses import read_ways
+from commands.polls.rules.counting import count_poll
+from commands.polls.rules.houses import parse_house_thresholds
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, RollSize
-from commands.polls.rules.results import BallotCount, Objections
+from commands.polls.rules.results import BallotCount, ObjectionCounts
 from commands.polls.rules.thresholds import MAJORITY, Threshold
 from commands.polls.rules.verdict import ResultReason, Verdict
-from tests.support.poll_cases import counts, roll
+from tests.support.poll_cases import make_counts, make_roll
 
 CITIES = ("Nairobi", "Geneva", "Lima")
 HALF = Fraction(1, 2)
 TWO_THIRDS = Threshold(Fraction(2, 3), strict=False)
-GROUPS = roll(government=4, civil=4, private=4)
+GROUPS = make_roll(government=4, civil=4, private=4)
 
 
-def get_verdict(rules: PollRules, *ballots: BallotCount, objections: Objections | None = None) -> Verdict:
+def get_verdict(
+    rules: PollRules, *ballots: BallotCount, objections: ObjectionCounts | None = None
+) -> Verdict:
     """Return the verdict on these ballots from three stakeholder groups of four voters each."""
-    return tally(rules, CITIES if rules.method.has_options else (), GROUPS, ballots, objections).verdict
+    return count_poll(rules, CITIES if rules.method.has_options else (), GROUPS, ballots, objections).verdict
 
 
 def test_nobody_voted() -> None:
@@ -31,33 +33,35 @@ def test_nobody_voted() -> None:
 
 
 def test_quorum_not_reached() -> None:
-    verdict = get_verdict(PollRules(VotingMethod.VOTE, quorum=HALF), *counts(civil={"yes": 2}))
-    assert (verdict.case, verdict.voted, verdict.seats, verdict.needed) == (ResultReason.QUORUM, 2, 12, 6)
+    verdict = get_verdict(PollRules(VotingMethod.VOTE, quorum=HALF), *make_counts(civil={"yes": 2}))
+    assert (verdict.case, verdict.voted, verdict.seats, verdict.needed) == (ResultReason.NO_QUORUM, 2, 12, 6)
 
 
 def test_group_quorum_not_reached() -> None:
     verdict = get_verdict(
-        PollRules(VotingMethod.VOTE, group_quorum=HALF), *counts(civil={"yes": 2}, government={"yes": 2})
+        PollRules(VotingMethod.VOTE, group_quorum=HALF), *make_counts(civil={"yes": 2}, government={"yes": 2})
     )
-    assert (verdict.case, verdict.groups) == (ResultReason.GROUP_QUORUM, ("private",))
+    assert (verdict.case, verdict.groups) == (ResultReason.NO_GROUP_QUORUM, ("private",))
 
 
 def test_too_few_stakeholder_groups_voted() -> None:
     verdict = get_verdict(
-        PollRules(VotingMethod.VOTE, groups=3), *counts(civil={"yes": 2}, government={"yes": 1})
+        PollRules(VotingMethod.VOTE, groups=3), *make_counts(civil={"yes": 2}, government={"yes": 1})
     )
     assert (verdict.case, verdict.voted_groups, verdict.needed) == (ResultReason.TOO_FEW_GROUPS, 2, 3)
 
 
 def test_open_objection_blocks_consent() -> None:
     verdict = get_verdict(
-        PollRules(VotingMethod.CONSENT), *counts(civil={"agree": 3, "object": 1}), objections=Objections(1)
+        PollRules(VotingMethod.CONSENT),
+        *make_counts(civil={"agree": 3, "object": 1}),
+        objections=ObjectionCounts(1),
     )
     assert (verdict.case, verdict.yes, verdict.objections) == (ResultReason.OBJECTED, 3, 1)
 
 
 def test_stakeholder_group_misses_threshold() -> None:
-    votes = counts(civil={"yes": 1, "no": 2}, government={"yes": 4}, private={"abstain": 1})
+    votes = make_counts(civil={"yes": 1, "no": 2}, government={"yes": 4}, private={"abstain": 1})
     verdict = get_verdict(PollRules(VotingMethod.VOTE, group_threshold=MAJORITY), *votes)
     assert (verdict.case, verdict.yes, verdict.no, verdict.abstained) == (
         ResultReason.GROUPS_AGAINST,
@@ -71,51 +75,55 @@ def test_stakeholder_group_misses_threshold() -> None:
 def test_supermajority_not_reached() -> None:
     verdict = get_verdict(
         PollRules(VotingMethod.VOTE, TWO_THIRDS),
-        *counts(civil={"yes": 4}, private={"yes": 3}, government={"no": 4}),
+        *make_counts(civil={"yes": 4}, private={"yes": 3}, government={"no": 4}),
     )
-    assert (verdict.case, verdict.yes, verdict.no, verdict.needed) == (ResultReason.THRESHOLD, 7, 4, 8)
+    assert (verdict.case, verdict.yes, verdict.no, verdict.needed) == (ResultReason.BELOW_THRESHOLD, 7, 4, 8)
 
 
 def test_tied_motion_is_rejected() -> None:
-    verdict = get_verdict(PollRules(VotingMethod.VOTE), *counts(civil={"yes": 4}, government={"no": 4}))
-    assert (verdict.case, verdict.yes, verdict.no) == (ResultReason.MINORITY, 4, 4)
+    verdict = get_verdict(PollRules(VotingMethod.VOTE), *make_counts(civil={"yes": 4}, government={"no": 4}))
+    assert (verdict.case, verdict.yes, verdict.no) == (ResultReason.REJECTED, 4, 4)
 
 
 def test_majority_passes() -> None:
     verdict = get_verdict(
-        PollRules(VotingMethod.VOTE), *counts(civil={"yes": 4, "no": 0}, government={"no": 2, "abstain": 1})
+        PollRules(VotingMethod.VOTE),
+        *make_counts(civil={"yes": 4, "no": 0}, government={"no": 2, "abstain": 1}),
     )
     assert (verdict.case, verdict.yes, verdict.no, verdict.abstained) == (ResultReason.PASSED, 4, 2, 1)
 
 
-@pytest.mark.parametrize("method", [VotingMethod.CONSENT, VotingMethod.CALL])
+@pytest.mark.parametrize("method", [VotingMethod.CONSENT, VotingMethod.CONSENSUS_CALL])
 def test_resolved_objection_does_not_block(method: VotingMethod) -> None:
-    verdict = get_verdict(PollRules(method), *counts(civil={"agree": 3}), objections=Objections(0, settled=1))
+    verdict = get_verdict(
+        PollRules(method), *make_counts(civil={"agree": 3}), objections=ObjectionCounts(0, resolved=1)
+    )
     assert (verdict.case, verdict.yes, verdict.settled) == (ResultReason.AGREED, 3, 1)
 
 
 def test_consensus_call_passes_without_responses() -> None:
-    verdict = get_verdict(PollRules(VotingMethod.CALL))
+    verdict = get_verdict(PollRules(VotingMethod.CONSENSUS_CALL))
     assert (verdict.case, verdict.yes) == (ResultReason.AGREED, 0)
 
 
 def test_option_with_most_votes_wins() -> None:
     verdict = get_verdict(
-        PollRules(VotingMethod.CHOICE), *counts(civil={"#2": 3, "#3": 1}, private={"#1": 2, "abstain": 1})
+        PollRules(VotingMethod.CHOICE),
+        *make_counts(civil={"#2": 3, "#3": 1}, private={"#1": 2, "abstain": 1}),
     )
     assert (verdict.case, verdict.answers) == (ResultReason.MOST_VOTES, (("#2", 3), ("#1", 2), ("#3", 1)))
 
 
 def test_tie_lists_leading_options() -> None:
     verdict = get_verdict(
-        PollRules(VotingMethod.CHOICE), *counts(civil={"#2": 2, "#3": 1}, private={"#1": 2})
+        PollRules(VotingMethod.CHOICE), *make_counts(civil={"#2": 2, "#3": 1}, private={"#1": 2})
     )
     assert (verdict.case, verdict.answers) == (ResultReason.TIE, (("#1", 2), ("#2", 2)))
 
 
 def test_ranked_verdict_lists_options_in_order() -> None:
     verdict = get_verdict(
-        PollRules(VotingMethod.RANKED), *counts(civil={"#2>#3": 3, "#3>#1": 1}, private={"#1>#3": 2})
+        PollRules(VotingMethod.RANKED), *make_counts(civil={"#2>#3": 3, "#3>#1": 1}, private={"#1>#3": 2})
     )
     assert (verdict.case, verdict.answers) == (
         ResultReason.RANKED,
@@ -125,22 +133,24 @@ def test_ranked_verdict_lists_options_in_order() -> None:
 
 
 def test_score_verdict_lists_points() -> None:
-    verdict = get_verdict(PollRules(VotingMethod.SCORE), *counts(civil={"#1=5|#3=1": 2, "#2=4": 1}))
+    verdict = get_verdict(PollRules(VotingMethod.SCORE), *make_counts(civil={"#1=5|#3=1": 2, "#2=4": 1}))
     assert (verdict.case, verdict.answers) == (ResultReason.MOST_POINTS, (("#1", 10), ("#2", 4), ("#3", 2)))
 
 
 def test_rough_consensus_needs_determination() -> None:
-    verdict = get_verdict(PollRules(VotingMethod.ROUGH), *counts(civil={"live": 3, "object": 1}))
-    assert verdict.case is ResultReason.TO_DECLARE
+    verdict = get_verdict(
+        PollRules(VotingMethod.ROUGH_CONSENSUS), *make_counts(civil={"live": 3, "object": 1})
+    )
+    assert verdict.case is ResultReason.NEEDS_DETERMINATION
 
 
 def test_roll_threshold_reports_votes_needed() -> None:
     rules = PollRules(VotingMethod.VOTE, Threshold.parse(">1/2 of roll"))
-    verdict = tally(rules, (), [RollSize("", 12, 12)], [BallotCount("", "yes", 5)]).verdict
-    assert (verdict.case, verdict.needed) == (ResultReason.THRESHOLD, 7)
+    verdict = count_poll(rules, (), [RollSize("", 12, 12)], [BallotCount("", "yes", 5)]).verdict
+    assert (verdict.case, verdict.needed) == (ResultReason.BELOW_THRESHOLD, 7)
 
 
 def test_failing_house_is_named() -> None:
-    rules = PollRules(VotingMethod.HOUSES, houses=read_ways(">1/3 each | >2/3 one"))
-    verdict = get_verdict(rules, *counts(government={"yes": 2}, civil={"no": 4}, private={"yes": 2}))
+    rules = PollRules(VotingMethod.HOUSES, houses=parse_house_thresholds(">1/3 each | >2/3 one"))
+    verdict = get_verdict(rules, *make_counts(government={"yes": 2}, civil={"no": 4}, private={"yes": 2}))
     assert (verdict.case, verdict.groups, verdict.asked) == (ResultReason.GROUPS_AGAINST, ("civil",), 3)

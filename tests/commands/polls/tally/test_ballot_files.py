@@ -13,21 +13,34 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.app.count import add_arguments, run
+from bot.app.count import add_arguments, run_subcommand
 from bot.errors import CommandError
-from commands.polls.rules.ballot_export import vote_file
-from commands.polls.rules.counting import tally
+from commands.polls.rules.ballot_export import export_ballots
+from commands.polls.rules.counting import count_poll
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, TallyMethod
 from commands.polls.rules.results import BallotCount
-from commands.polls.tally.ballot_files import LARGEST, decode, read
-from commands.polls.tally.elections import Approved, BallotSet, Position, Ranked, Scored, Side
-from commands.polls.tally.json_output import as_data
-from commands.polls.tally.methods import RULES, count
-from tests.support.poll_cases import roll
+from commands.polls.tally.ballot_files import MAX_BALLOT_FILE_BYTES, decode_ballot_file, parse_ballot_file
+from commands.polls.tally.elections import (
+    ApprovalBallot,
+    BallotSet,
+    MotionBallot,
+    MotionVote,
+    RankedBallot,
+    ScoreBallot,
+)
+from commands.polls.tally.json_output import serialize_tally
+from commands.polls.tally.methods import COUNTING_RULES, count_by_rule
+from tests.support.poll_cases import make_roll
 from tests.support.strategies import CHARACTERS
-from tests.support.table_cases import each_row
-from tests.support.tally_cases import blt, election, elections, rankings, said
+from tests.support.table_cases import parametrize_rows
+from tests.support.tally_cases import (
+    election_strategy,
+    format_error,
+    get_ranked_ballots,
+    make_blt,
+    make_election,
+)
 
 GARDEN = """4 2          # four candidates, two seats
 -2 -3
@@ -61,15 +74,15 @@ V: ---
 
 def get_parse_error(text: str) -> str:
     with pytest.raises(CommandError) as error:
-        read(text)
-    return said(error.value)
+        parse_ballot_file(text)
+    return format_error(error.value)
 
 
 # BLT
 
 
 def test_blt_file_is_parsed() -> None:
-    ballot_set = read(GARDEN)
+    ballot_set = parse_ballot_file(GARDEN)
     assert ballot_set.options == ("Adam", "Basil # the first", 'Charlotte "Lotte" Brown', "Donald")
     assert (ballot_set.seats, ballot_set.title, ballot_set.withdrawn) == (
         2,
@@ -77,28 +90,32 @@ def test_blt_file_is_parsed() -> None:
         frozenset((1, 2)),
     )
     assert ballot_set.ballots == {
-        Ranked(((0,), (3,))): 3,
-        Ranked(((0, 2), (1,))): 4,
-        Ranked(()): 1,
+        RankedBallot(((0,), (3,))): 3,
+        RankedBallot(((0, 2), (1,))): 4,
+        RankedBallot(()): 1,
     }
 
 
 def test_blt_options_without_names_are_numbered() -> None:
-    ballot_set = read("3 1\r\n2 3 1 0\n1 2 0\n0\n")
+    ballot_set = parse_ballot_file("3 1\r\n2 3 1 0\n1 2 0\n0\n")
     assert ballot_set.options == (1, 2, 3)
-    assert as_data(ballot_set, "irv", count(ballot_set, "irv"))["winners"] == [3]
-    assert list(as_data(ballot_set, "irv", count(ballot_set, "irv"))["rounds"][0]["votes"]) == ["1", "2", "3"]
+    assert serialize_tally(ballot_set, "irv", count_by_rule(ballot_set, "irv"))["winners"] == [3]
+    assert list(
+        serialize_tally(ballot_set, "irv", count_by_rule(ballot_set, "irv"))["rounds"][0]["votes"]
+    ) == ["1", "2", "3"]
 
 
-@given(elections(seats=2))
+@given(election_strategy(seats=2))
 def test_blt_file_round_trips(ballot_set: BallotSet) -> None:
-    parsed = read(
-        blt(ballot_set, [(weight, ballot.tiers) for ballot, weight in rankings(ballot_set).items()])
+    parsed = parse_ballot_file(
+        make_blt(
+            ballot_set, [(weight, ballot.tiers) for ballot, weight in get_ranked_ballots(ballot_set).items()]
+        )
     )
     assert (parsed.options, parsed.ballots, parsed.seats) == (ballot_set.options, ballot_set.ballots, 2)
 
 
-@each_row(
+@parametrize_rows(
     ("line", "malformed", "expected"),
     [
         (1, "3\n0\n", "begins with the number of options"),
@@ -143,20 +160,20 @@ def test_malformed_blt_error_gives_line(line: int, malformed: str, expected: str
 
 
 def test_tally_sheet_is_parsed() -> None:
-    ballot_set = read(SHEET)
+    ballot_set = parse_ballot_file(SHEET)
     assert ballot_set.options == ("Geneva", "Nairobi", "None of these")
-    assert ballot_set.terms.default == 2
+    assert ballot_set.count_options.default == 2
     assert ballot_set.ballots == {
-        Ranked(((0,), (1,))): 1,
-        Ranked(((1, 2),)): 1,
-        Ranked(((1,), (0, 2))): 1,
-        Ranked(()): 1,
+        RankedBallot(((0,), (1,))): 1,
+        RankedBallot(((1, 2),)): 1,
+        RankedBallot(((1,), (0, 2))): 1,
+        RankedBallot(()): 1,
     }
 
 
 def test_tally_sheet_options_without_names_are_numbered() -> None:
-    ballot_set = read("V: 12\nV: 1-\nV: 21\n")
-    assert as_data(ballot_set, "debian", count(ballot_set, "debian"))["winners"] == [1]
+    ballot_set = parse_ballot_file("V: 12\nV: 1-\nV: 21\n")
+    assert serialize_tally(ballot_set, "debian", count_by_rule(ballot_set, "debian"))["winners"] == [1]
 
 
 @pytest.mark.parametrize(
@@ -182,7 +199,7 @@ def test_malformed_tally_sheet_error_gives_line(line: int, malformed: str, expec
 
 
 def test_json_file_is_parsed() -> None:
-    ballot_set = read(
+    ballot_set = parse_ballot_file(
         json.dumps(
             {
                 "title": "Chair",
@@ -206,14 +223,14 @@ def test_json_file_is_parsed() -> None:
         )
     )
     assert ballot_set.ballots == {
-        Ranked(((0,), (1, 2))): 4,
-        Approved((1,)): 1,
-        Scored(((0, -2), (1, 2))): 1,
-        Position(Side.NO, "", participant=False, reasoned=False): 1,
-        Position(Side.YES, "CPH"): 1,
+        RankedBallot(((0,), (1, 2))): 4,
+        ApprovalBallot((1,)): 1,
+        ScoreBallot(((0, -2), (1, 2))): 1,
+        MotionBallot(MotionVote.NO, "", is_p_member=False, has_reasons=False): 1,
+        MotionBallot(MotionVote.YES, "CPH"): 1,
     }
     assert (ballot_set.seats, ballot_set.title, ballot_set.withdrawn) == (2, "Chair", frozenset((1,)))
-    count_options = ballot_set.terms
+    count_options = ballot_set.count_options
     assert (count_options.default, count_options.voters, count_options.quorum, count_options.scale) == (
         2,
         972,
@@ -224,15 +241,18 @@ def test_json_file_is_parsed() -> None:
 
 
 def test_json_motion_needs_no_options() -> None:
-    ballot_set = read(
+    ballot_set = parse_ballot_file(
         '{"default": null, "motion": "chair", "houses": {"A": 2},'
         ' "ballots": [{"choice": "yes", "house": "A"}]}'
     )
-    assert as_data(ballot_set, "gnso-council", count(ballot_set, "gnso-council"))["winners"] == []
-    assert ballot_set.terms.houses == {"A": 2}
+    assert (
+        serialize_tally(ballot_set, "gnso-council", count_by_rule(ballot_set, "gnso-council"))["winners"]
+        == []
+    )
+    assert ballot_set.count_options.houses == {"A": 2}
 
 
-@each_row(
+@parametrize_rows(
     ("location", "malformed", "expected"),
     [
         ("line 1", "{", "no valid JSON"),
@@ -301,19 +321,21 @@ def test_unrecognized_format_is_rejected(text: str) -> None:
 )
 def test_binary_file_is_rejected(content: bytes) -> None:
     with pytest.raises(CommandError) as error:
-        decode(content)
-    assert "no text file" in said(error.value)
+        decode_ballot_file(content)
+    assert "no text file" in format_error(error.value)
 
 
 def test_oversized_file_is_rejected() -> None:
     with pytest.raises(CommandError) as error:
-        decode(b" " * (LARGEST + 1))
-    assert "more than 8 MB" in said(error.value)
+        decode_ballot_file(b" " * (MAX_BALLOT_FILE_BYTES + 1))
+    assert "more than 8 MB" in format_error(error.value)
 
 
 def test_supported_encodings_are_decoded() -> None:
     for encoding in ("utf-8", "utf-8-sig", "utf-16", "cp1252"):
-        ballot_set = read(decode('1 1\n1 1 0\n0\n"Raphaël"\n'.replace("\n", "\r\n").encode(encoding)))
+        ballot_set = parse_ballot_file(
+            decode_ballot_file('1 1\n1 1 0\n0\n"Raphaël"\n'.replace("\n", "\r\n").encode(encoding))
+        )
         assert ballot_set.options == ("Raphaël",)
 
 
@@ -336,12 +358,12 @@ _PIECES = st.sampled_from(
 @given(st.lists(_PIECES, max_size=30).map("".join) | st.text(CHARACTERS, max_size=40))
 def test_any_text_is_parsed_or_rejected(text: str) -> None:
     try:
-        ballot_set = read(text)
+        ballot_set = parse_ballot_file(text)
     except CommandError:
         return
-    for rule in RULES:
+    for rule in COUNTING_RULES:
         try:
-            as_data(ballot_set, rule, count(ballot_set, rule))
+            serialize_tally(ballot_set, rule, count_by_rule(ballot_set, rule))
         except CommandError:
             continue
 
@@ -349,7 +371,7 @@ def test_any_text_is_parsed_or_rejected(text: str) -> None:
 @given(st.binary(max_size=60))
 def test_any_bytes_are_parsed_or_rejected(content: bytes) -> None:
     try:
-        read(decode(content))
+        parse_ballot_file(decode_ballot_file(content))
     except CommandError:
         return
 
@@ -362,20 +384,20 @@ def test_unknown_rule_error_suggests_similar_names() -> None:
         ("scottish", "scottish-stv"),
     ):
         with pytest.raises(CommandError) as error:
-            count(election([(1, "A")]), rule_name)
-        assert f"There is no rule {rule_name}. Nearest: " in said(error.value)
-        assert suggestion in said(error.value)
+            count_by_rule(make_election([(1, "A")]), rule_name)
+        assert f"There is no rule {rule_name}. Nearest: " in format_error(error.value)
+        assert suggestion in format_error(error.value)
     with pytest.raises(CommandError) as error:
-        count(election([(1, "A")]), "xyzzy")
-    assert "Rules: irv, schulze, debian" in said(error.value)
+        count_by_rule(make_election([(1, "A")]), "xyzzy")
+    assert "Rules: irv, schulze, debian" in format_error(error.value)
 
 
 def test_serialized_tally_is_valid_json() -> None:
-    ballot_set = election([(3, "A > B = C"), (2, "B"), (2, "C > A")], "ABC")
-    for rule in RULES:
+    ballot_set = make_election([(3, "A > B = C"), (2, "B"), (2, "C > A")], "ABC")
+    for rule in COUNTING_RULES:
         if rule in ("score", "gnso-council", "iso-dis"):
             continue
-        data: dict[str, Any] = as_data(ballot_set, rule, count(ballot_set, rule))
+        data: dict[str, Any] = serialize_tally(ballot_set, rule, count_by_rule(ballot_set, rule))
         assert json.loads(json.dumps(data)) == data
         assert {"rule", "winners", "rounds"} <= data.keys()
         assert "." not in "".join(str(value) for value in data["winners"])
@@ -411,20 +433,22 @@ def test_recount_of_exported_ballots_matches_poll_result(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     options = ("Nairobi", 'The "old" discord_bot', "Lima, north")
-    result = tally(rules, options, roll(all=20), [BallotCount("all", *item) for item in votes.items()])
+    result = count_poll(
+        rules, options, make_roll(all=20), [BallotCount("all", *item) for item in votes.items()]
+    )
     names = [
         ("" if secret else f"=Ana (#{number})", choice, 1)
         for choice, n in votes.items()
         for number in range(n)
     ]
-    export = vote_file("P-3", "Where do we meet?", options, rules, 20, names)
+    export = export_ballots("P-3", "Where do we meet?", options, rules, 20, names)
     assert export is not None
     monkeypatch.chdir(tmp_path)
-    (tmp_path / export.name).write_text(export.text, encoding="utf-8")
+    (tmp_path / export.filename).write_text(export.content, encoding="utf-8")
     parser = ArgumentParser()
     parser.set_defaults(command="count")
     add_arguments("count", parser)
-    assert run(parser.parse_args([*shlex.split(export.again)[2:], "--json"])) == 0
+    assert run_subcommand(parser.parse_args([*shlex.split(export.recount_command)[2:], "--json"])) == 0
     counted = json.loads(capsys.readouterr().out)
     assert counted["winners"] == [options[int(option_key[1:]) - 1] for option_key in result.winners]
-    assert ("Ana" in export.text) is not secret
+    assert ("Ana" in export.content) is not secret

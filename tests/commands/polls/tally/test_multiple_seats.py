@@ -1,16 +1,17 @@
 """Multi-seat elections, with published results and seat limits."""
 
 from __future__ import annotations
+
 from typing import Any
+
 import pytest
-from commands.polls.rules.elections import Elected
-from commands.polls.rules.elections import elect
+
+from commands.polls.rules.elections import ElectionResult, count_election
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.poll_rules import PollRules
-from commands.polls.rules.poll_rules import TallyMethod
+from commands.polls.rules.poll_rules import PollRules, TallyMethod
+from tests.support.poll_cases import load_examples
 from tests.support.published_elections import KUBERNETES
-from tests.support.published_elections import stored
-from tests.support.poll_cases import examples
+from tests.support.published_elections import parse_ballots as parse_ranking_shorthand
 
 
 def to_letters(option_keys: tuple[str, ...]) -> str:
@@ -20,14 +21,18 @@ def to_letters(option_keys: tuple[str, ...]) -> str:
 @pytest.mark.parametrize("year", KUBERNETES, ids=lambda year: str(year["name"]))
 def test_schulze_matches_published_kubernetes_results(year: dict[str, Any]) -> None:
     rules = PollRules(VotingMethod.RANKED, counting=TallyMethod.SCHULZE, places=year["seats"])
-    result = elect(rules, year["options"], year["voters"], stored(year["ballots"]))
+    result = count_election(rules, year["options"], year["voters"], parse_ranking_shorthand(year["ballots"]))
     assert sorted(to_letters(result.winners)) == year["elected"]
 
 
-def count_shorthand(ballots: str, draw_order: tuple[int, ...] = (), **rules: Any) -> Elected:
+def count_shorthand(ballots: str, draw_order: tuple[int, ...] = (), **rules: Any) -> ElectionResult:
     defaults: dict[str, Any] = {"counting": TallyMethod.SCHULZE, "places": 3}
-    return elect(
-        PollRules(VotingMethod.RANKED, **defaults | rules), "ABCDE", 9, stored(ballots), draw_order
+    return count_election(
+        PollRules(VotingMethod.RANKED, **defaults | rules),
+        "ABCDE",
+        9,
+        parse_ranking_shorthand(ballots),
+        draw_order,
     )
 
 
@@ -35,7 +40,7 @@ def count_shorthand(ballots: str, draw_order: tuple[int, ...] = (), **rules: Any
 def test_candidate_over_seat_limit_is_passed_over(counting: TallyMethod) -> None:
     ballots = "9*A>B>C>D>E 7*B>A>C>D>E 6*C>A>B>D>E 2*D>E E>D"
     result = count_shorthand(ballots, counting=counting, limits="1+2+3:2")
-    assert (to_letters(result.winners), to_letters(result.others)) == ("ABD", "CE"), (
+    assert (to_letters(result.winners), to_letters(result.runners_up)) == ("ABD", "CE"), (
         "the order ignores the limit"
     )
     assert to_letters(count_shorthand(ballots, counting=counting, limits="1+2+3+4:1").winners) == "AE"

@@ -10,91 +10,95 @@ from fractions import Fraction
 from hypothesis import assume, example, given, settings
 from hypothesis import strategies as st
 
-from commands.polls.tally.ballot_files import read
-from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, Ranked
-from commands.polls.tally.json_output import as_data
-from commands.polls.tally.meek_stv import shared
-from commands.polls.tally.methods import count
+from commands.polls.tally.ballot_files import parse_ballot_file
+from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, RankedBallot
+from commands.polls.tally.json_output import serialize_tally
+from commands.polls.tally.meek_stv import split_equal_ranks
+from commands.polls.tally.methods import count_by_rule
 from commands.polls.tally.outcomes import TieBreakMethod, TransferRound
 from tests.support.tally_cases import (
-    RANKED,
-    SEVERAL,
-    SlowMeek,
-    blt,
-    condorcet_winner,
-    elections,
-    rankings,
-    renamed,
-    slow_runoff,
-    winners,
+    MULTI_SEAT_RULES,
+    RANKED_RULES,
+    ReferenceMeekCount,
+    election_strategy,
+    find_condorcet_winner,
+    find_runoff_winner,
+    get_ranked_ballots,
+    list_winner_names,
+    make_blt,
+    reorder_options,
 )
 
-every_rule = st.sampled_from((*RANKED, "approval"))
+every_rule = st.sampled_from((*RANKED_RULES, "approval"))
 
 
-@given(elections(), every_rule, st.data())
+@given(election_strategy(), every_rule, st.data())
 def test_result_is_independent_of_ballot_order_and_grouping(
     ballot_set: BallotSet, rule: str, data: st.DataObject
 ) -> None:
-    rows = [(weight, ballot.tiers) for ballot, weight in rankings(ballot_set).items()]
+    rows = [(weight, ballot.tiers) for ballot, weight in get_ranked_ballots(ballot_set).items()]
     single = [(1, tiers) for weight, tiers in rows for _ in range(weight)]
     shuffled = data.draw(st.permutations(rows))
     results = [
-        as_data(parsed, rule, count(parsed, rule))
-        for parsed in (read(blt(ballot_set, lines)) for lines in (rows, single, shuffled))
+        serialize_tally(parsed, rule, count_by_rule(parsed, rule))
+        for parsed in (parse_ballot_file(make_blt(ballot_set, lines)) for lines in (rows, single, shuffled))
     ]
     assert results[0] == results[1] == results[2]
 
 
-@given(elections(), st.sampled_from((*(rule for rule in RANKED if rule != "debian"), "approval")), st.data())
+@given(
+    election_strategy(),
+    st.sampled_from((*(rule for rule in RANKED_RULES if rule != "debian"), "approval")),
+    st.data(),
+)
 def test_result_is_independent_of_option_order(ballot_set: BallotSet, rule: str, data: st.DataObject) -> None:
     """If a tie is unbroken, the same options tie."""
-    other = renamed(ballot_set, data.draw(st.permutations(range(len(ballot_set.options)))))
-    original, reordered = count(ballot_set, rule), count(other, rule)
+    other = reorder_options(ballot_set, data.draw(st.permutations(range(len(ballot_set.options)))))
+    original, reordered = count_by_rule(ballot_set, rule), count_by_rule(other, rule)
     assert {ballot_set.options[w] for w in original.winners} == {other.options[w] for w in reordered.winners}
     assert {ballot_set.options[w] for w in original.tied} == {other.options[w] for w in reordered.tied}
 
 
-@given(elections(seats=2), st.sampled_from(SEVERAL), st.data())
+@given(election_strategy(seats=2), st.sampled_from(MULTI_SEAT_RULES), st.data())
 def test_multi_seat_result_is_independent_of_option_order(
     ballot_set: BallotSet, rule: str, data: st.DataObject
 ) -> None:
-    other = renamed(ballot_set, data.draw(st.permutations(range(len(ballot_set.options)))))
-    original, reordered = count(ballot_set, rule), count(other, rule)
+    other = reorder_options(ballot_set, data.draw(st.permutations(range(len(ballot_set.options)))))
+    original, reordered = count_by_rule(ballot_set, rule), count_by_rule(other, rule)
     assert {ballot_set.options[w] for w in original.winners} == {other.options[w] for w in reordered.winners}
     assert {ballot_set.options[w] for w in original.tied} == {other.options[w] for w in reordered.tied}
 
 
-@given(elections())
+@given(election_strategy())
 def test_condorcet_methods_elect_condorcet_winner(ballot_set: BallotSet) -> None:
-    winner = condorcet_winner(ballot_set)
+    winner = find_condorcet_winner(ballot_set)
     assume(winner is not None)
     for rule in ("schulze", "ranked-pairs", "debian"):
-        assert count(ballot_set, rule).winners == (winner,), rule
+        assert count_by_rule(ballot_set, rule).winners == (winner,), rule
 
 
 def promote_option(ballot_set: BallotSet, option: int, index: int) -> BallotSet:
     """Move an option to first place on one ranking, keeping the order of the others."""
-    rows = list(rankings(ballot_set).items())
+    rows = list(get_ranked_ballots(ballot_set).items())
     ballot, weight = rows[index % len(rows)]
     rest = tuple(tier for tier in (tuple(o for o in tier if o != option) for tier in ballot.tiers) if tier)
-    higher = Ranked(((option,), *rest))
+    higher = RankedBallot(((option,), *rest))
     ballots: dict[Ballot, int] = {b: w for b, w in rows if b != ballot}
     ballots[higher] = ballots.get(higher, 0) + weight
     return BallotSet(ballot_set.options, ballots, ballot_set.seats)
 
 
-@given(elections(), st.sampled_from(("schulze", "ranked-pairs", "approval")), st.integers(0, 8))
+@given(election_strategy(), st.sampled_from(("schulze", "ranked-pairs", "approval")), st.integers(0, 8))
 def test_additional_support_never_harms_winner(ballot_set: BallotSet, rule: str, index: int) -> None:
-    before = count(ballot_set, rule)
+    before = count_by_rule(ballot_set, rule)
     assume(not before.tied)
-    after = count(promote_option(ballot_set, before.winners[0], index), rule)
+    after = count_by_rule(promote_option(ballot_set, before.winners[0], index), rule)
     assert before.winners[0] in after.winners
 
 
-@given(elections())
+@given(election_strategy())
 def test_majority_of_first_preferences_wins(ballot_set: BallotSet) -> None:
-    weights = rankings(ballot_set)
+    weights = get_ranked_ballots(ballot_set)
     ranked = sum(weight for ballot, weight in weights.items() if ballot.tiers)
     first = {
         option: sum(weight for ballot, weight in weights.items() if ballot.tiers[:1] == ((option,),))
@@ -103,22 +107,25 @@ def test_majority_of_first_preferences_wins(ballot_set: BallotSet) -> None:
     best = max(first, key=lambda option: first[option])
     assume(first[best] * 2 > ranked)
     for rule in ("irv", "schulze", "ranked-pairs"):
-        assert count(ballot_set, rule).winners == (best,)
+        assert count_by_rule(ballot_set, rule).winners == (best,)
 
 
-@given(elections(equal=False))
+@given(election_strategy(equal_ranks=False))
 def test_instant_runoff_matches_reference(ballot_set: BallotSet) -> None:
-    winner = slow_runoff(ballot_set)
+    winner = find_runoff_winner(ballot_set)
     assume(winner is not None)
-    assert count(ballot_set, "irv").winners == (winner,)
+    assert count_by_rule(ballot_set, "irv").winners == (winner,)
 
 
 @settings(deadline=None)
-@given(elections(most=6, seats=2, equal=False) | elections(most=6, seats=3, equal=False))
+@given(
+    election_strategy(max_options=6, seats=2, equal_ranks=False)
+    | election_strategy(max_options=6, seats=3, equal_ranks=False)
+)
 def test_meek_stv_matches_reference(ballot_set: BallotSet) -> None:
-    reference = SlowMeek(ballot_set).run()
+    reference = ReferenceMeekCount(ballot_set).run()
     assume(not reference.tied)
-    tally = count(ballot_set, "meek-stv")
+    tally = count_by_rule(ballot_set, "meek-stv")
     assert set(tally.winners) == set(reference.elected)
     for stage in tally.rounds:
         assert isinstance(stage, TransferRound)
@@ -146,7 +153,7 @@ def test_meek_splits_equal_ranks_as_mean_of_all_orders(
             kept = remaining * Fraction(keep.get(option, 10**9), 10**9)
             expected[option] += kept / len(orders)
             remaining -= kept
-    assert dict(shared(weight, (*elected, *others), keep)) == {
+    assert dict(split_equal_ranks(weight, (*elected, *others), keep)) == {
         o: math.floor(part) for o, part in expected.items()
     }
 
@@ -155,12 +162,12 @@ def test_meek_splits_equal_ranks_as_mean_of_all_orders(
 EXCESS_WINNERS = BallotSet(
     options=("A", "B", "C", "D", "E"),
     ballots={
-        Ranked(((0,),)): 1,
-        Ranked(((0,), (3, 4))): 1,
-        Ranked(((0, 3, 4),)): 3,
-        Ranked(((1,), (0,), (3, 4))): 11,
-        Ranked(((3,),)): 6,
-        Ranked(((4,),)): 6,
+        RankedBallot(((0,),)): 1,
+        RankedBallot(((0,), (3, 4))): 1,
+        RankedBallot(((0, 3, 4),)): 3,
+        RankedBallot(((1,), (0,), (3, 4))): 11,
+        RankedBallot(((3,),)): 6,
+        RankedBallot(((4,),)): 6,
     },
     seats=2,
 )
@@ -168,33 +175,33 @@ EXCESS_WINNERS = BallotSet(
 
 @settings(deadline=None)
 @given(
-    elections(most=6, seats=2) | elections(most=6, seats=3),
-    st.sampled_from(SEVERAL),
+    election_strategy(max_options=6, seats=2) | election_strategy(max_options=6, seats=3),
+    st.sampled_from(MULTI_SEAT_RULES),
     st.lists(st.integers(0, 99), min_size=1, max_size=3),
 )
 @example(EXCESS_WINNERS, "meek-stv", [0])
 def test_draw_fills_every_seat(ballot_set: BallotSet, rule: str, numbers: Sequence[int]) -> None:
-    tally = count(ballot_set, rule, [" ".join(map(str, numbers))])
+    tally = count_by_rule(ballot_set, rule, [" ".join(map(str, numbers))])
     assert len(tally.winners) == len(set(tally.winners)) == ballot_set.seats
     assert not tally.tied
-    assert all(tie.by in (TieBreakMethod.EARLIER, TieBreakMethod.DRAW) for tie in tally.ties)
+    assert all(tie.by in (TieBreakMethod.EARLIER_ROUNDS, TieBreakMethod.DRAW) for tie in tally.ties)
 
 
 @settings(deadline=None)
-@given(elections(most=6, seats=2), st.sampled_from(SEVERAL), st.integers(0, 99))
+@given(election_strategy(max_options=6, seats=2), st.sampled_from(MULTI_SEAT_RULES), st.integers(0, 99))
 def test_draw_elects_only_possible_winners(ballot_set: BallotSet, rule: str, number: int) -> None:
-    undrawn, drawn = count(ballot_set, rule), count(ballot_set, rule, [str(number)])
+    undrawn, drawn = count_by_rule(ballot_set, rule), count_by_rule(ballot_set, rule, [str(number)])
     assert set(drawn.winners) <= set(undrawn.winners)
     assert set(undrawn.winners) - set(undrawn.tied) <= set(drawn.winners)
 
 
 @settings(deadline=None)
-@given(elections(most=6, seats=2), st.sampled_from((*SEVERAL, "irv")))
+@given(election_strategy(max_options=6, seats=2), st.sampled_from((*MULTI_SEAT_RULES, "irv")))
 def test_transfers_conserve_votes(ballot_set: BallotSet, rule: str) -> None:
     if rule == "irv":
         ballot_set = BallotSet(ballot_set.options, ballot_set.ballots)
     totals = set()
-    for stage in count(ballot_set, rule).rounds:
+    for stage in count_by_rule(ballot_set, rule).rounds:
         assert isinstance(stage, TransferRound)
         assert stage.exhausted >= 0
         totals.add(sum(stage.votes.values(), stage.exhausted))
@@ -202,25 +209,27 @@ def test_transfers_conserve_votes(ballot_set: BallotSet, rule: str) -> None:
     assert all(total == int(total) for total in totals)
 
 
-@given(elections(most=6, seats=2, equal=False))
+@given(election_strategy(max_options=6, seats=2, equal_ranks=False))
 def test_option_with_quota_of_first_preferences_is_elected(ballot_set: BallotSet) -> None:
-    weights = rankings(ballot_set)
+    weights = get_ranked_ballots(ballot_set)
     valid = sum(weight for ballot, weight in weights.items() if ballot.tiers)
     for option in range(len(ballot_set.options)):
         first = sum(weight for ballot, weight in weights.items() if ballot.tiers[:1] == ((option,),))
         if first >= valid // 3 + 1:
-            assert ballot_set.options[option] in winners(ballot_set, "scottish-stv")
-            assert ballot_set.options[option] in winners(ballot_set, "meek-stv")
+            assert ballot_set.options[option] in list_winner_names(ballot_set, "scottish-stv")
+            assert ballot_set.options[option] in list_winner_names(ballot_set, "meek-stv")
 
 
-@given(elections(), st.integers(1, 60))
+@given(election_strategy(), st.integers(1, 60))
 def test_higher_quorum_never_drops_fewer_options(ballot_set: BallotSet, quorum: int) -> None:
     last = len(ballot_set.options) - 1
 
     def dropped(needed: int) -> set[int]:
         count_options = CountOptions(default=last, quorum=needed)
-        tally = count(BallotSet(ballot_set.options, ballot_set.ballots, terms=count_options), "debian")
-        data = as_data(ballot_set, "debian", tally)["rounds"]
+        tally = count_by_rule(
+            BallotSet(ballot_set.options, ballot_set.ballots, count_options=count_options), "debian"
+        )
+        data = serialize_tally(ballot_set, "debian", tally)["rounds"]
         return {
             ballot_set.options.index(original["dropped"])
             for original in data

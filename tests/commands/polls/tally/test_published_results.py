@@ -11,29 +11,45 @@ import pytest
 
 from bot.errors import CommandError
 from bot.models.random_draw import draw_order
-from commands.polls.tally.ballot_files import decode, read
-from commands.polls.tally.elections import Ballot, BallotSet, CountOptions, Position, Ranked, Scored, Side
-from commands.polls.tally.json_output import as_data
-from commands.polls.tally.methods import RULES, count
-from commands.polls.tally.motions import MOTIONS
+from commands.polls.tally.ballot_files import decode_ballot_file, parse_ballot_file
+from commands.polls.tally.elections import (
+    Ballot,
+    BallotSet,
+    CountOptions,
+    MotionBallot,
+    MotionVote,
+    RankedBallot,
+    ScoreBallot,
+)
+from commands.polls.tally.json_output import serialize_tally
+from commands.polls.tally.methods import COUNTING_RULES, count_by_rule
+from commands.polls.tally.motions import GNSO_MOTION_THRESHOLDS
 from commands.polls.tally.outcomes import (
-    Dropped,
-    Houses,
+    DroppedOption,
+    EnquiryRound,
+    HousesRound,
     PairwiseMatrix,
-    Standards,
     TieBreakMethod,
     TieSubject,
     TransferRound,
 )
 from commands.polls.tally.ties import TieBreaker
-from tests.support.poll_cases import PUBLISHED, examples
-from tests.support.tally_cases import RANKED, election, names, said, stage_votes, text, winners
+from tests.support.poll_cases import PUBLISHED_DATA_DIR, load_examples
+from tests.support.tally_cases import (
+    RANKED_RULES,
+    format_error,
+    get_round_votes,
+    list_option_names,
+    list_winner_names,
+    make_election,
+    render_tally_text,
+)
 
 YEARS = ("2006", "2007")
 
 
 def load_tally_sheet(year: str) -> BallotSet:
-    return read(decode((PUBLISHED / f"debian-{year}.txt").read_bytes()))
+    return parse_ballot_file(decode_ballot_file((PUBLISHED_DATA_DIR / f"debian-{year}.txt").read_bytes()))
 
 
 # Debian
@@ -41,16 +57,16 @@ def load_tally_sheet(year: str) -> BallotSet:
 
 @pytest.mark.parametrize("year", [*YEARS, "2019"])
 def test_debian_matches_published_results(year: str) -> None:
-    ballot_set, expected = load_tally_sheet(year), examples("debian")[year]
+    ballot_set, expected = load_tally_sheet(year), load_examples("debian")[year]
     assert list(ballot_set.options) == expected["options"]
     assert sum(ballot_set.ballots.values()) == expected["n_ballots"]
-    tally = count(ballot_set, "debian")
-    assert names(ballot_set, tally.winners) == expected["winner"]
+    tally = count_by_rule(ballot_set, "debian")
+    assert list_option_names(ballot_set, tally.winners) == expected["winner"]
     pairs = tally.rounds[0]
     assert isinstance(pairs, PairwiseMatrix)
     rows = [[row.get(other, 0) for other in pairs.pairs] for row in pairs.pairs.values()]
     assert rows == expected["beat_matrix"]
-    dropped = [ballot_set.options[item.dropped] for item in tally.rounds if isinstance(item, Dropped)]
+    dropped = [ballot_set.options[item.dropped] for item in tally.rounds if isinstance(item, DroppedOption)]
     assert dropped == expected["dropped_by_default"]
 
 
@@ -58,81 +74,83 @@ def test_debian_matches_published_results(year: str) -> None:
 @pytest.mark.parametrize("rule", ["debian", "schulze"])
 def test_treatment_of_unranked_options_can_change_winner(year: str, rule: str) -> None:
     """The 2006 election has a different winner if unranked means no preference."""
-    ballot_set, expected = load_tally_sheet(year), examples("debian")[year]
-    no_preference = replace(ballot_set, terms=replace(ballot_set.terms, unranked_last=False))
-    assert winners(no_preference, rule) == expected["winner_if_unranked_treated_as_no_preference"]
-    assert winners(ballot_set, rule) == expected["winner"]
+    ballot_set, expected = load_tally_sheet(year), load_examples("debian")[year]
+    no_preference = replace(ballot_set, count_options=replace(ballot_set.count_options, unranked_last=False))
+    assert list_winner_names(no_preference, rule) == expected["winner_if_unranked_treated_as_no_preference"]
+    assert list_winner_names(ballot_set, rule) == expected["winner"]
 
 
 def test_debian_quorum_is_rounded_up() -> None:
-    for vector in examples("rules")["debian_quorum"]["cases"]:
+    for vector in load_examples("rules")["debian_quorum"]["cases"]:
         enough = int(vector["R"]) + (vector["R"] != int(vector["R"]))
         for votes, wins in ((enough, "A"), (enough - 1, "D")):
-            ballot_set = election([(votes, "A > D"), (1, "D")], "AD")
-            ballot_set = replace(ballot_set, terms=CountOptions(default=1, voters=vector["n"]))
-            assert winners(ballot_set, "debian") == [wins], (vector, votes)
+            ballot_set = make_election([(votes, "A > D"), (1, "D")], "AD")
+            ballot_set = replace(ballot_set, count_options=CountOptions(default=1, voters=vector["n"]))
+            assert list_winner_names(ballot_set, "debian") == [wins], (vector, votes)
 
 
 def test_debian_supermajority_matches_published_cases() -> None:
-    for vector in examples("rules")["debian_supermajority"]["cases"]:
-        ballot_set = election([(vector["for_"], "A > D"), (vector["against"], "D > A")], "AD")
+    for vector in load_examples("rules")["debian_supermajority"]["cases"]:
+        ballot_set = make_election([(vector["for_"], "A > D"), (vector["against"], "D > A")], "AD")
         count_options = CountOptions(default=1, majorities=((0, Fraction(vector["N"])),))
-        assert winners(replace(ballot_set, terms=count_options), "debian") == [
+        assert list_winner_names(replace(ballot_set, count_options=count_options), "debian") == [
             "A" if vector["passes"] else "D"
         ], vector
 
 
 def test_debian_drops_weakest_defeat_in_cycle() -> None:
-    ballot_set = election([(9, "A > B > C > D"), (8, "B > C > A > D"), (7, "C > A > B > D")], "ABCD")
-    assert winners(ballot_set, "debian") == ["A"]
+    ballot_set = make_election([(9, "A > B > C > D"), (8, "B > C > A > D"), (7, "C > A > B > D")], "ABCD")
+    assert list_winner_names(ballot_set, "debian") == ["A"]
 
 
 def test_casting_vote_breaks_debian_tie() -> None:
-    ballot_set = election([(3, "A > B > D"), (3, "B > A > D")], "ABD")
-    tied_tally = count(ballot_set, "debian", ["1 2 3"])  # The Debian method ignores a draw.
-    assert names(ballot_set, tied_tally.tied) == ["A", "B"]
-    assert "casting vote" in text(ballot_set, "debian", tied_tally)
-    cast = count(replace(ballot_set, terms=CountOptions(casting=1)), "debian")
-    assert (names(ballot_set, cast.winners), cast.tied, cast.ties[0].by) == (
+    ballot_set = make_election([(3, "A > B > D"), (3, "B > A > D")], "ABD")
+    tied_tally = count_by_rule(ballot_set, "debian", ["1 2 3"])  # The Debian method ignores a draw.
+    assert list_option_names(ballot_set, tied_tally.tied) == ["A", "B"]
+    assert "casting vote" in render_tally_text(ballot_set, "debian", tied_tally)
+    cast = count_by_rule(replace(ballot_set, count_options=CountOptions(casting_vote=1)), "debian")
+    assert (list_option_names(ballot_set, cast.winners), cast.tied, cast.ties[0].by) == (
         ["B"],
         (),
-        TieBreakMethod.CASTING,
+        TieBreakMethod.CASTING_VOTE,
     )
     with pytest.raises(CommandError) as error:
-        count(replace(ballot_set, terms=CountOptions(casting=2)), "debian")
-    assert "chooses between A and B" in said(error.value)
+        count_by_rule(replace(ballot_set, count_options=CountOptions(casting_vote=2)), "debian")
+    assert "chooses between A and B" in format_error(error.value)
 
 
 # Pairwise methods
 
 
-ELECTIONS: dict[str, dict[str, Any]] = {case["name"]: case for case in examples("elections")}
+ELECTIONS: dict[str, dict[str, Any]] = {case["name"]: case for case in load_examples("elections")}
 
 
 def load_election(name: str) -> BallotSet:
     case = ELECTIONS[name]
-    ballot_set = election(case["ballots"], case["options"], case.get("seats", 1))
-    return replace(ballot_set, terms=CountOptions(unranked_last=case.get("unranked_last", True)))
+    ballot_set = make_election(case["ballots"], case["options"], case.get("seats", 1))
+    return replace(ballot_set, count_options=CountOptions(unranked_last=case.get("unranked_last", True)))
 
 
 @pytest.mark.parametrize("name", ELECTIONS)
 def test_winners_match_published_elections(name: str) -> None:
     ballot_set, case = load_election(name), ELECTIONS[name]
-    assert {rule: winners(ballot_set, rule) for rule in case["winners"]} == case["winners"]
+    assert {rule: list_winner_names(ballot_set, rule) for rule in case["winners"]} == case["winners"]
 
 
 @pytest.mark.parametrize(("name", "rule"), [("Five candidates", "schulze"), ("Tennessee", "ranked-pairs")])
 def test_ranking_matches_published_order(name: str, rule: str) -> None:
     ballot_set = load_election(name)
-    assert [names(ballot_set, tier) for tier in count(ballot_set, rule).ranking] == ELECTIONS[name]["order"]
+    assert [
+        list_option_names(ballot_set, tier) for tier in count_by_rule(ballot_set, rule).ranking
+    ] == ELECTIONS[name]["order"]
 
 
 def test_ranked_pairs_skips_equal_defeats_that_form_cycle() -> None:
-    cycle = election([(1, "A > B > C > D"), (1, "B > C > A > D"), (1, "C > A > B > D")], "ABCD")
-    tally = count(cycle, "ranked-pairs")
-    assert names(cycle, tally.tied) == ["A", "B", "C"]
-    assert [names(cycle, tier) for tier in tally.ranking] == [["A", "B", "C"], ["D"]]
-    assert "would close a circle" in text(cycle, "ranked-pairs", tally)
+    cycle = make_election([(1, "A > B > C > D"), (1, "B > C > A > D"), (1, "C > A > B > D")], "ABCD")
+    tally = count_by_rule(cycle, "ranked-pairs")
+    assert list_option_names(cycle, tally.tied) == ["A", "B", "C"]
+    assert [list_option_names(cycle, tier) for tier in tally.ranking] == [["A", "B", "C"], ["D"]]
+    assert "would close a circle" in render_tally_text(cycle, "ranked-pairs", tally)
 
 
 # Transferable vote methods
@@ -141,12 +159,12 @@ def test_ranked_pairs_skips_equal_defeats_that_form_cycle() -> None:
 def test_scottish_stv_matches_published_rounds() -> None:
     """The published values are exact, whereas the Scottish rules truncate transfer values to five places."""
     ballot_set, case = load_election("Two seats"), ELECTIONS["Two seats"]
-    rounds = count(ballot_set, "scottish-stv").rounds
+    rounds = count_by_rule(ballot_set, "scottish-stv").rounds
     first = rounds[0]
     assert isinstance(first, TransferRound)
     assert first.quota == case["quota"]
     for index, round_votes in enumerate(case["rounds"], 1):
-        votes = stage_votes(rounds, index)
+        votes = get_round_votes(rounds, index)
         for name, exact in round_votes.items():
             lost = Fraction(exact) - votes[ballot_set.options.index(name)]
             assert -Fraction(1, 10**6) < lost < Fraction(100, 10**5), (index, name)
@@ -154,7 +172,9 @@ def test_scottish_stv_matches_published_rounds() -> None:
 
 def test_scottish_transfer_values_are_truncated_to_five_places() -> None:
     ballot_set = load_election("Two seats")
-    second = as_data(ballot_set, "scottish-stv", count(ballot_set, "scottish-stv"))["rounds"][1]
+    second = serialize_tally(ballot_set, "scottish-stv", count_by_rule(ballot_set, "scottish-stv"))["rounds"][
+        1
+    ]
     # A's 28 and 14 ballots transfer at 8/42 = 0.19047.
     assert second["votes"] == {"A": 34, "B": "20.33316", "C": "19.66658", "D": 26}
     assert second["exhausted"] == "0.00026"
@@ -162,38 +182,40 @@ def test_scottish_transfer_values_are_truncated_to_five_places() -> None:
 
 def test_transferred_ballots_lose_value_again_in_second_surplus() -> None:
     """The quota is 4. A's six ballots transfer at 2/6 = 0.33333, and again at a reduced value with B's surplus."""
-    ballot_set = election([(6, "A > B > C"), (2, "B > D"), (1, "B > C"), (2, "C"), (2, "D")], "ABCD", seats=3)
-    assert winners(ballot_set, "scottish-stv")[0] == "A"
-    rounds = count(ballot_set, "scottish-stv").rounds
-    after_a = stage_votes(rounds, 1)
+    ballot_set = make_election(
+        [(6, "A > B > C"), (2, "B > D"), (1, "B > C"), (2, "C"), (2, "D")], "ABCD", seats=3
+    )
+    assert list_winner_names(ballot_set, "scottish-stv")[0] == "A"
+    rounds = count_by_rule(ballot_set, "scottish-stv").rounds
+    after_a = get_round_votes(rounds, 1)
     assert after_a[1] == 3 + 6 * Fraction(33333, 100_000)
-    after_b = stage_votes(rounds, 2)
+    after_b = get_round_votes(rounds, 2)
     surplus, votes = after_a[1] - 4, after_a[1]
     value = Fraction(int(surplus * Fraction(33333, 100_000) / votes * 10**5), 10**5)
     assert after_b[2] == 2 + 6 * value + Fraction(int(surplus / votes * 10**5), 10**5)
 
 
 def test_scottish_ballot_is_exhausted_at_equal_ranks() -> None:
-    ballot_set = election([(5, "A > B = C"), (3, "B"), (1, "C"), (2, "B = C")], "ABC", seats=2)
-    tally = count(ballot_set, "scottish-stv")
+    ballot_set = make_election([(5, "A > B = C"), (3, "B"), (1, "C"), (2, "B = C")], "ABC", seats=2)
+    tally = count_by_rule(ballot_set, "scottish-stv")
     first = tally.rounds[0]
     assert isinstance(first, TransferRound)
     assert first.quota == 9 // 3 + 1  # The two ballots with equal first preferences are invalid.
-    assert stage_votes(tally.rounds, 1) == {0: 4, 1: 3, 2: 1}
-    assert "7 ballots rank options equally" in text(ballot_set, "scottish-stv", tally)
+    assert get_round_votes(tally.rounds, 1) == {0: 4, 1: 3, 2: 1}
+    assert "7 ballots rank options equally" in render_tally_text(ballot_set, "scottish-stv", tally)
 
 
 def test_instant_runoff_divides_equal_ranks() -> None:
-    ballot_set = election([(3, "A = B = C"), (2, "A"), (2, "B"), (1, "C")], "ABC")
-    first = as_data(ballot_set, "irv", count(ballot_set, "irv", ["5"]))["rounds"][0]
+    ballot_set = make_election([(3, "A = B = C"), (2, "A"), (2, "B"), (1, "C")], "ABC")
+    first = serialize_tally(ballot_set, "irv", count_by_rule(ballot_set, "irv", ["5"]))["rounds"][0]
     assert first["votes"] == {"A": 3, "B": 3, "C": 2}
-    thirds = election([(1, "A = B = C"), (2, "A"), (3, "B")], "ABC")
-    assert as_data(thirds, "irv", count(thirds, "irv"))["rounds"][0]["votes"] == {
+    thirds = make_election([(1, "A = B = C"), (2, "A"), (3, "B")], "ABC")
+    assert serialize_tally(thirds, "irv", count_by_rule(thirds, "irv"))["rounds"][0]["votes"] == {
         "A": "7/3",
         "B": "10/3",
         "C": "1/3",
     }
-    assert "2 1/3" in text(thirds, "irv", count(thirds, "irv"))
+    assert "2 1/3" in render_tally_text(thirds, "irv", count_by_rule(thirds, "irv"))
 
 
 # Ties
@@ -201,40 +223,48 @@ def test_instant_runoff_divides_equal_ranks() -> None:
 
 def test_options_that_cannot_overtake_are_excluded_together() -> None:
     """C and D together have fewer votes than B. If they had as many, one of them could overtake B."""
-    ballot_set = election([(6, "A"), (5, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
-    tally = count(ballot_set, "irv")
+    ballot_set = make_election([(6, "A"), (5, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
+    tally = count_by_rule(ballot_set, "irv")
     assert [
-        names(ballot_set, stage.excluded) for stage in tally.rounds if isinstance(stage, TransferRound)
+        list_option_names(ballot_set, stage.excluded)
+        for stage in tally.rounds
+        if isinstance(stage, TransferRound)
     ] == [
         [],
         ["C", "D"],
     ]
     assert tally.ties == ()
-    close = election([(6, "A"), (4, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
-    assert count(close, "irv").ties[0].over is TieSubject.EXCLUSION
+    close = make_election([(6, "A"), (4, "B"), (2, "C > D"), (2, "D > C")], "ABCD")
+    assert count_by_rule(close, "irv").ties[0].over is TieSubject.EXCLUSION
 
 
 def test_earlier_round_breaks_tie() -> None:
     """B and C tie after D is excluded, and C had fewer votes in the round before."""
-    ballot_set = election([(6, "A"), (4, "B"), (3, "C"), (1, "D > C")], "ABCD")
-    tally = count(ballot_set, "irv")
+    ballot_set = make_election([(6, "A"), (4, "B"), (3, "C"), (1, "D > C")], "ABCD")
+    tally = count_by_rule(ballot_set, "irv")
     assert [(tie.round, tie.over, tie.by) for tie in tally.ties] == [
-        (3, TieSubject.EXCLUSION, TieBreakMethod.EARLIER)
+        (3, TieSubject.EXCLUSION, TieBreakMethod.EARLIER_ROUNDS)
     ]
     assert tally.ties[0].taken == ballot_set.options.index("C")
-    assert "The earlier rounds told them apart: it was C" in text(ballot_set, "irv", tally)
+    assert "The earlier rounds told them apart: it was C" in render_tally_text(ballot_set, "irv", tally)
 
 
 @pytest.mark.parametrize(
     ("subject", "tied", "rounds", "selected", "method"),
     [
-        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (5, 5, 9)], 1, TieBreakMethod.EARLIER),
-        (TieSubject.SURPLUS, (0, 1), [(3, 2, 9), (5, 5, 9)], 0, TieBreakMethod.EARLIER),
+        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (5, 5, 9)], 1, TieBreakMethod.EARLIER_ROUNDS),
+        (TieSubject.SURPLUS, (0, 1), [(3, 2, 9), (5, 5, 9)], 0, TieBreakMethod.EARLIER_ROUNDS),
         # The most recent round that differs decides, not the first.
-        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (3, 4, 9), (5, 5, 9)], 0, TieBreakMethod.EARLIER),
+        (TieSubject.EXCLUSION, (0, 1), [(3, 2, 9), (3, 4, 9), (5, 5, 9)], 0, TieBreakMethod.EARLIER_ROUNDS),
         # A round that separates one of three options narrows the tie.
-        (TieSubject.EXCLUSION, (0, 1, 2), [(2, 1, 0), (3, 3, 4), (5, 5, 5)], 1, TieBreakMethod.EARLIER),
-        (TieSubject.SURPLUS, (0, 1, 2), [(2, 1, 0), (4, 4, 3), (5, 5, 5)], 0, TieBreakMethod.EARLIER),
+        (
+            TieSubject.EXCLUSION,
+            (0, 1, 2),
+            [(2, 1, 0), (3, 3, 4), (5, 5, 5)],
+            1,
+            TieBreakMethod.EARLIER_ROUNDS,
+        ),
+        (TieSubject.SURPLUS, (0, 1, 2), [(2, 1, 0), (4, 4, 3), (5, 5, 5)], 0, TieBreakMethod.EARLIER_ROUNDS),
         (
             TieSubject.EXCLUSION,
             (0, 2),
@@ -253,98 +283,113 @@ def test_ties_are_broken_by_earlier_rounds_then_draw(
     selected: int,
     method: TieBreakMethod,
 ) -> None:
-    tie_breaker = TieBreaker(drawn=(1, 2, 0))
+    tie_breaker = TieBreaker(draw_order=(1, 2, 0))
     history = [{option: Fraction(votes) for option, votes in enumerate(item)} for item in rounds]
-    assert tie_breaker.take(4, tied, subject, history) == selected
+    assert tie_breaker.break_tie(4, tied, subject, history) == selected
     assert [(tie.round, tie.between, tie.by) for tie in tie_breaker.ties] == [(4, tied, method)]
 
 
 def test_decisive_tie_is_reported_as_unbroken() -> None:
-    ballot_set = election([(3, "A > B"), (3, "B > A")], "AB")
-    for rule in RANKED:
-        given = ballot_set if rule != "debian" else election([(3, "A > B > D"), (3, "B > A > D")], "ABD")
-        tally = count(given, rule)
-        assert names(given, tally.tied) == ["A", "B"], rule
-        assert tally.ties[-1].by is TieBreakMethod.NOBODY
+    ballot_set = make_election([(3, "A > B"), (3, "B > A")], "AB")
+    for rule in RANKED_RULES:
+        given = ballot_set if rule != "debian" else make_election([(3, "A > B > D"), (3, "B > A > D")], "ABD")
+        tally = count_by_rule(given, rule)
+        assert list_option_names(given, tally.tied) == ["A", "B"], rule
+        assert tally.ties[-1].by is TieBreakMethod.UNBROKEN
         assert tally.ties[-1].taken is None
-        assert "Not decided: A and B tie for 1 seat." in text(given, rule, tally)
+        assert "Not decided: A and B tie for 1 seat." in render_tally_text(given, rule, tally)
 
 
 def test_draw_breaks_decisive_tie() -> None:
-    ballot_set = election([(3, "A > B"), (3, "B > A")], "AB")
+    ballot_set = make_election([(3, "A > B"), (3, "B > A")], "AB")
     # With two options, the RFC 3797 key `1./` draws 2 then 1, and `4./` draws 1 then 2.
     for rule in ("irv", "schulze", "ranked-pairs", "scottish-stv", "meek-stv", "approval"):
-        selected = {winners(ballot_set, rule, [str(seed)])[0] for seed in range(12)}
+        selected = {list_winner_names(ballot_set, rule, [str(seed)])[0] for seed in range(12)}
         assert selected == {"A", "B"}, rule
-        tally = count(ballot_set, rule, ["3 1"])
+        tally = count_by_rule(ballot_set, rule, ["3 1"])
         assert tally.ties[-1].by is TieBreakMethod.DRAW
         assert not tally.tied
-        assert "The draw fell on" in text(ballot_set, rule, tally)
+        assert "The draw fell on" in render_tally_text(ballot_set, rule, tally)
 
 
 def test_draw_favors_same_option_under_every_rule() -> None:
-    ballot_set = election([(3, "A > B"), (3, "B > A")], "AB")
+    ballot_set = make_election([(3, "A > B"), (3, "B > A")], "AB")
     for seed in range(8):
         by_rule = {
-            tuple(winners(ballot_set, rule, [str(seed)])) for rule in ("irv", "schulze", "scottish-stv")
+            tuple(list_winner_names(ballot_set, rule, [str(seed)]))
+            for rule in ("irv", "schulze", "scottish-stv")
         }
         assert len(by_rule) == 1
 
 
 def test_immaterial_tie_is_reported_and_count_continues() -> None:
-    ballot_set = election([(5, "A"), (4, "B"), (2, "C > A"), (2, "D > A")], "ABCD", seats=1)
-    tally = count(ballot_set, "scottish-stv")
-    assert names(ballot_set, tally.winners) == ["A"]
+    ballot_set = make_election([(5, "A"), (4, "B"), (2, "C > A"), (2, "D > A")], "ABCD", seats=1)
+    tally = count_by_rule(ballot_set, "scottish-stv")
+    assert list_option_names(ballot_set, tally.winners) == ["A"]
     assert tally.tied == ()
-    assert [tie.by for tie in tally.ties] == [TieBreakMethod.ALIKE]
-    assert "The same are elected in any case" in text(ballot_set, "scottish-stv", tally)
+    assert [tie.by for tie in tally.ties] == [TieBreakMethod.IMMATERIAL]
+    assert "The same are elected in any case" in render_tally_text(ballot_set, "scottish-stv", tally)
 
 
 def test_certain_winners_are_reported_beside_tie() -> None:
-    ballot_set = election([(9, "A"), (2, "B"), (2, "C")], "ABC", seats=2)
+    ballot_set = make_election([(9, "A"), (2, "B"), (2, "C")], "ABC", seats=2)
     for rule in ("scottish-stv", "meek-stv"):
-        tally = count(ballot_set, rule)
-        assert names(ballot_set, tally.winners) == ["A", "B", "C"]
-        assert names(ballot_set, tally.tied) == ["B", "C"]
-        report = text(ballot_set, rule, tally)
+        tally = count_by_rule(ballot_set, rule)
+        assert list_option_names(ballot_set, tally.winners) == ["A", "B", "C"]
+        assert list_option_names(ballot_set, tally.tied) == ["B", "C"]
+        report = render_tally_text(ballot_set, rule, tally)
         assert "Elected: A." in report
         assert "Not decided: B and C tie for 1 seat." in report
 
 
 def test_too_many_tie_break_alternatives_leave_all_options_tied() -> None:
     options = "ABCDEFGH"
-    ballot_set = election([(1, option) for option in options], options)
-    tally = count(ballot_set, "irv")
-    assert names(ballot_set, tally.tied) == list(options)
+    ballot_set = make_election([(1, option) for option in options], options)
+    tally = count_by_rule(ballot_set, "irv")
+    assert list_option_names(ballot_set, tally.tied) == list(options)
 
 
 # Approval, score and motions
 
 
 def test_approval_and_score_add_up_totals() -> None:
-    approvals = election([(3, "A = B"), (2, "B"), (1, "C")], "ABC", seats=2)
-    assert winners(approvals, "approval") == ["B", "A"]
-    assert as_data(approvals, "approval", count(approvals, "approval"))["rounds"][0]["totals"] == {
+    approvals = make_election([(3, "A = B"), (2, "B"), (1, "C")], "ABC", seats=2)
+    assert list_winner_names(approvals, "approval") == ["B", "A"]
+    assert serialize_tally(approvals, "approval", count_by_rule(approvals, "approval"))["rounds"][0][
+        "totals"
+    ] == {
         "A": 3,
         "B": 5,
         "C": 1,
     }
-    ballots: dict[Ballot, int] = {Scored(((0, 5), (1, 4))): 2, Scored(((1, 2),)): 1}
+    ballots: dict[Ballot, int] = {ScoreBallot(((0, 5), (1, 4))): 2, ScoreBallot(((1, 2),)): 1}
     scores = BallotSet(("A", "B"), ballots)
-    assert as_data(scores, "score", count(scores, "score"))["rounds"][0]["totals"] == {"A": 10, "B": 10}
-    assert names(scores, count(scores, "score").tied) == ["A", "B"]
-    below = replace(scores, terms=CountOptions(scale=(-1, 5)))  # An omitted score is the lowest.
-    assert as_data(below, "score", count(below, "score"))["rounds"][0]["totals"] == {"A": 9, "B": 10}
+    assert serialize_tally(scores, "score", count_by_rule(scores, "score"))["rounds"][0]["totals"] == {
+        "A": 10,
+        "B": 10,
+    }
+    assert list_option_names(scores, count_by_rule(scores, "score").tied) == ["A", "B"]
+    below = replace(scores, count_options=CountOptions(scale=(-1, 5)))  # An omitted score is the lowest.
+    assert serialize_tally(below, "score", count_by_rule(below, "score"))["rounds"][0]["totals"] == {
+        "A": 9,
+        "B": 10,
+    }
 
 
 def make_council_vote(motion: str, **yes: int) -> BallotSet:
-    ballots: dict[Ballot, int] = {Position(Side.YES, house): votes for house, votes in yes.items() if votes}
-    return BallotSet(("Motion",), ballots or {Position(Side.NO, "CPH"): 1}, terms=CountOptions(motion=motion))
+    ballots: dict[Ballot, int] = {
+        MotionBallot(MotionVote.YES, house): votes for house, votes in yes.items() if votes
+    }
+    return BallotSet(
+        ("Motion",),
+        ballots or {MotionBallot(MotionVote.NO, "CPH"): 1},
+        count_options=CountOptions(motion=motion),
+    )
 
 
 def test_gnso_thresholds_match_published_counts() -> None:
     """Every pair of votes in favour, against the published counts."""
-    thresholds = {item["id"]: item for item in examples("gnso-council")["thresholds"]}
+    thresholds = {item["id"]: item for item in load_examples("gnso-council")["thresholds"]}
     motion_names = {
         "default": "default",
         "issue_report": "issue-report",
@@ -353,7 +398,7 @@ def test_gnso_thresholds_match_published_counts() -> None:
         "chair_election": "chair",
     }
     assert set(motion_names) == set(thresholds)
-    assert set(motion_names.values()) == set(MOTIONS)
+    assert set(motion_names.values()) == set(GNSO_MOTION_THRESHOLDS)
     for published, motion in motion_names.items():
         item = thresholds[published]
         each = item.get("each", item)
@@ -364,36 +409,36 @@ def test_gnso_thresholds_match_published_counts() -> None:
                 or (published != "gnso_supermajority" and (cph >= alone["CPH"] or ncph >= alone["NCPH"]))
                 or any(cph >= other["CPH"] and ncph >= other["NCPH"] for other in item.get("alt", ()))
             )
-            carried = count(make_council_vote(motion, CPH=cph, NCPH=ncph), "gnso-council").carried
+            carried = count_by_rule(make_council_vote(motion, CPH=cph, NCPH=ncph), "gnso-council").carried
             assert carried is expected, (motion, cph, ncph)
 
 
 def test_gnso_rule_matches_published_votes() -> None:
-    red_cross, igo = examples("gnso-council")["votes"]
+    red_cross, igo = load_examples("gnso-council")["votes"]
     ballots: dict[Ballot, int] = {}
     for house in ("CPH", "NCPH"):
-        for side in Side:
+        for side in MotionVote:
             if votes := red_cross[house][side.value]:
-                ballots[Position(side, house)] = votes
-    ballot_set = BallotSet(("Red Cross",), ballots, terms=CountOptions(motion="initiate-pdp"))
-    tally = count(ballot_set, "gnso-council")
+                ballots[MotionBallot(side, house)] = votes
+    ballot_set = BallotSet(("Red Cross",), ballots, count_options=CountOptions(motion="initiate-pdp"))
+    tally = count_by_rule(ballot_set, "gnso-council")
     assert tally.carried
-    report = text(ballot_set, "gnso-council", tally)
+    report = render_tally_text(ballot_set, "gnso-council", tally)
     assert "100.00%" in report
     assert "84.62%" in report
     houses = tally.rounds[0]
-    assert isinstance(houses, Houses)
+    assert isinstance(houses, HousesRound)
     assert [house.absent for house in houses.houses] == [0, 1]
 
     weighted: dict[Ballot, int] = {
-        Position(Side.YES, "Council"): sum(igo["yes"]),
-        Position(Side.NO, "Council"): sum(igo["no"]),
-        Position(Side.ABSTAIN, "Council"): sum(igo["abstain"]),
+        MotionBallot(MotionVote.YES, "Council"): sum(igo["yes"]),
+        MotionBallot(MotionVote.NO, "Council"): sum(igo["no"]),
+        MotionBallot(MotionVote.ABSTAIN, "Council"): sum(igo["abstain"]),
     }
     old = BallotSet(
-        ("IGO",), weighted, terms=CountOptions(houses={"Council": igo["published"]["total_votes"]})
+        ("IGO",), weighted, count_options=CountOptions(houses={"Council": igo["published"]["total_votes"]})
     )
-    assert count(old, "gnso-council").carried is False
+    assert count_by_rule(old, "gnso-council").carried is False
 
 
 def test_iso_enquiry_applies_both_criteria() -> None:
@@ -401,14 +446,14 @@ def test_iso_enquiry_applies_both_criteria() -> None:
 
     def vote(p_yes: int, p_no: int, o_yes: int, o_no: int, **rest: int) -> bool | None:
         ballots: dict[Ballot, int] = {
-            Position(Side.YES): p_yes,
-            Position(Side.NO): p_no,
-            Position(Side.YES, participant=False): o_yes,
-            Position(Side.NO, participant=False): o_no,
-            Position(Side.ABSTAIN): rest.get("abstain", 0),
-            Position(Side.NO, reasoned=False): rest.get("unreasoned", 0),
+            MotionBallot(MotionVote.YES): p_yes,
+            MotionBallot(MotionVote.NO): p_no,
+            MotionBallot(MotionVote.YES, is_p_member=False): o_yes,
+            MotionBallot(MotionVote.NO, is_p_member=False): o_no,
+            MotionBallot(MotionVote.ABSTAIN): rest.get("abstain", 0),
+            MotionBallot(MotionVote.NO, has_reasons=False): rest.get("unreasoned", 0),
         }
-        return count(BallotSet(("DIS",), ballots), "iso-dis").carried
+        return count_by_rule(BallotSet(("DIS",), ballots), "iso-dis").carried
 
     assert vote(24, 8, 37, 2)
     assert not vote(17, 15, 34, 3)
@@ -416,58 +461,60 @@ def test_iso_enquiry_applies_both_criteria() -> None:
     assert not vote(2, 1, 0, 0)  # One third is negative.
     assert vote(2, 1, 1, 0, abstain=50)
     assert vote(2, 1, 1, 0, unreasoned=50)
-    enquiry = count(BallotSet(("DIS",), {Position(Side.ABSTAIN): 3}), "iso-dis").rounds[0]
-    assert isinstance(enquiry, Standards)
+    enquiry = count_by_rule(BallotSet(("DIS",), {MotionBallot(MotionVote.ABSTAIN): 3}), "iso-dis").rounds[0]
+    assert isinstance(enquiry, EnquiryRound)
     assert not enquiry.participants.met
 
 
 def test_rule_rejects_wrong_ballot_type() -> None:
-    ranked = election([(1, "A > B")])
-    scored = BallotSet(("A", "B"), {Scored(((0, 1),)): 1})
+    ranked = make_election([(1, "A > B")])
+    scored = BallotSet(("A", "B"), {ScoreBallot(((0, 1),)): 1})
     for rule in ("score", "gnso-council", "iso-dis"):
         with pytest.raises(CommandError):
-            count(ranked, rule)
-    for rule in (*RANKED, "approval"):
+            count_by_rule(ranked, rule)
+    for rule in (*RANKED_RULES, "approval"):
         with pytest.raises(CommandError):
-            count(scored, rule)
+            count_by_rule(scored, rule)
 
 
 def test_single_seat_rule_rejects_two_seats() -> None:
     for rule in ("irv", "schulze", "ranked-pairs", "debian"):
         with pytest.raises(CommandError) as error:
-            count(election([(1, "A > B")], seats=2), rule)
-        assert "--seats 1" in said(error.value)
+            count_by_rule(make_election([(1, "A > B")], seats=2), rule)
+        assert "--seats 1" in format_error(error.value)
 
 
 def test_withdrawn_options_are_ignored() -> None:
     rows = [(4, "A > B > C"), (3, "B > C"), (2, "C = A > B"), (1, "A")]
-    for rule in RANKED:
-        ballot_set = replace(election(rows, "ABCD"), withdrawn=frozenset((0,)))
-        without = election([(4, "B > C"), (3, "B > C"), (2, "C > B")], "BCD")
-        assert winners(ballot_set, rule) == winners(without, rule), rule
-        assert "1 ballot ranks no option that stands" in text(ballot_set, rule, count(ballot_set, rule))
+    for rule in RANKED_RULES:
+        ballot_set = replace(make_election(rows, "ABCD"), withdrawn=frozenset((0,)))
+        without = make_election([(4, "B > C"), (3, "B > C"), (2, "C > B")], "BCD")
+        assert list_winner_names(ballot_set, rule) == list_winner_names(without, rule), rule
+        assert "1 ballot ranks no option that stands" in render_tally_text(
+            ballot_set, rule, count_by_rule(ballot_set, rule)
+        )
 
 
 def test_all_options_are_elected_if_seats_suffice() -> None:
-    ballot_set = election([(4, "A > B"), (3, "B")], "AB", seats=3)
+    ballot_set = make_election([(4, "A > B"), (3, "B")], "AB", seats=3)
     for rule in ("scottish-stv", "meek-stv", "approval"):
-        assert sorted(winners(ballot_set, rule)) == ["A", "B"]
+        assert sorted(list_winner_names(ballot_set, rule)) == ["A", "B"]
 
 
 def test_election_without_valid_ballots_is_rejected() -> None:
-    for ballot_set in (BallotSet(("A", "B"), {}), BallotSet(("A", "B"), {Ranked(()): 4})):
-        for rule in RULES:
+    for ballot_set in (BallotSet(("A", "B"), {}), BallotSet(("A", "B"), {RankedBallot(()): 4})):
+        for rule in COUNTING_RULES:
             if rule == "approval" and ballot_set.ballots:
                 continue  # A blank approval ballot is valid.
             with pytest.raises(CommandError):
-                count(ballot_set, rule)
+                count_by_rule(ballot_set, rule)
 
 
 def test_large_election_has_winners() -> None:
     """Nearly all of the rankings are distinct."""
     ballots: dict[Ballot, int] = {}
     for seed in range(1000):
-        ballots[Ranked(tuple((number - 1,) for number in draw_order((str(seed),), 12)))] = 1
+        ballots[RankedBallot(tuple((number - 1,) for number in draw_order((str(seed),), 12)))] = 1
     for rule in ("schulze", "ranked-pairs", "irv", "scottish-stv", "meek-stv"):
         ballot_set = BallotSet(tuple("ABCDEFGHIJKL"), ballots, seats=4 if "stv" in rule else 1)
-        assert count(ballot_set, rule).winners, rule
+        assert count_by_rule(ballot_set, rule).winners, rule

@@ -8,44 +8,52 @@ from bot.i18n import Text
 from bot.models.auth import AuthLevel
 from bot.models.interactions import Reply
 from commands.general.account.privacy import views
-from commands.general.account.privacy.commands import Export, Privacy
-from commands.general.account.privacy.rules import paged
+from commands.general.account.privacy.commands import ExportPersonalData, ShowPrivacySummary
+from commands.general.account.privacy.rules import paginate_export_rows
 from storage.account import erased_accounts, personal_data
-from storage.account.personal_data import Holding
+from storage.account.personal_data import ExportedRow
 from storage.session import UnitOfWork
 
 
-def privacy(ctx: CommandContext[UnitOfWork], command: Privacy) -> Reply:
+def show_privacy_summary(ctx: CommandContext[UnitOfWork], command: ShowPrivacySummary) -> Reply:
     """Show what kinds of data are stored about the caller, with buttons to export or erase them."""
-    if ctx.person.id is None:
-        return views.nothing(erased=was_erased(ctx))
-    return views.kept(erased=was_erased(ctx), is_on_web=ctx.tx.capabilities.get(ctx.account).has_pages)
+    if ctx.person_id.id is None:
+        return views.render_no_data(was_erased=was_erased(ctx))
+    return views.render_privacy_summary(
+        was_erased=was_erased(ctx), is_on_web=ctx.tx.capabilities.get(ctx.account).has_pages
+    )
 
 
 def was_erased(ctx: CommandContext[UnitOfWork]) -> bool:
     """Return whether the data of the caller's account has been erased before."""
-    return bool(erased_accounts.among(ctx.tx, [ctx.account]))
+    return bool(erased_accounts.filter_erased(ctx.tx, [ctx.account]))
 
 
-def export(ctx: CommandContext[UnitOfWork], command: Export) -> Reply:
+def export_personal_data(ctx: CommandContext[UnitOfWork], command: ExportPersonalData) -> Reply:
     """Show one page of the caller's stored data, and attach all of it as a JSON file."""
-    records = _stored(ctx)
+    records = _list_exportable_records(ctx)
     if not records:
-        return views.nothing(erased=was_erased(ctx))
-    pages = paged([(record.title, record.row) for record in records])
+        return views.render_no_data(was_erased=was_erased(ctx))
+    pages = paginate_export_rows([(record.title, record.row) for record in records])
     if command.page > len(pages):
         raise invalid_argument("page", Text("It ends with page {pages}.", pages=len(pages)))
-    email = ctx.request.known.mail
+    email = ctx.request.platform_info.email
     is_email_encrypted = (
-        not email and ctx.person.id is not None and bool(personal_data.mailed(ctx.tx, ctx.person.id))
+        not email
+        and ctx.person_id.id is not None
+        and bool(personal_data.list_email_account_ids(ctx.tx, ctx.person_id.id))
     )
-    email_line = views.address(email) if email or is_email_encrypted else None
-    blocks = views.page(pages[command.page - 1], command.page, len(pages), len(records), email_line)
-    return Reply(blocks, file=views.file(records, ctx.locale, email_line))
+    email_line = views.format_email_line(email) if email or is_email_encrypted else None
+    blocks = views.render_export_page(
+        pages[command.page - 1], command.page, len(pages), len(records), email_line
+    )
+    return Reply(blocks, attachment=views.make_export_file(records, ctx.locale, email_line))
 
 
-def _stored(ctx: CommandContext[UnitOfWork]) -> list[Holding]:
-    records = [] if ctx.person.id is None else list(personal_data.all_of(ctx.tx, ctx.person.id))
+def _list_exportable_records(ctx: CommandContext[UnitOfWork]) -> list[ExportedRow]:
+    records = (
+        [] if ctx.person_id.id is None else list(personal_data.export_personal_data(ctx.tx, ctx.person_id.id))
+    )
     if ctx.auth < AuthLevel.REPORTED_SESSION:  # An unsent form may hold a secret vote.
         return [record for record in records if record.table != "draft"]
     return records

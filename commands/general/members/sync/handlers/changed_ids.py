@@ -6,15 +6,15 @@ from bot.addresses import AccountRef
 from bot.framework.context import CommandContext
 from bot.framework.events import MemberLeft, MembershipClaimed
 from bot.models.interactions import Reply
-from commands.general.members.sync.commands import Renamed
-from commands.general.members.sync.handlers.presence import within
+from commands.general.members.sync.commands import UpdateAccountIds
+from commands.general.members.sync.handlers.presence import make_group_context
 from storage.account import merging
 from storage.engine import address_changes
 from storage.members import memberships, offices, people
 from storage.session import UnitOfWork
 
 
-def renamed(ctx: CommandContext[UnitOfWork], command: Renamed) -> Reply:
+def update_account_ids(ctx: CommandContext[UnitOfWork], command: UpdateAccountIds) -> Reply:
     """Move accounts to their new ids. The command lists old and new addresses alternately."""
     refs = [AccountRef.parse(address) for address in command.people]
     for old, new in zip(refs[::2], refs[1::2], strict=True):
@@ -23,23 +23,23 @@ def renamed(ctx: CommandContext[UnitOfWork], command: Renamed) -> Reply:
             continue
         # They used the new id before the platform reported the change.
         if new_person_id is not None:
-            _join(ctx, old_person_id, new_person_id)
+            _merge_people(ctx, old_person_id, new_person_id)
         address_changes.rename_account(ctx.tx, old, new)
     return Reply(())
 
 
-def _join(ctx: CommandContext[UnitOfWork], first: int, second: int) -> None:
+def _merge_people(ctx: CommandContext[UnitOfWork], old_person_id: int, new_person_id: int) -> None:
     """Merge the person with the new id into the original one. Of two memberships in a group, the original stays."""
     tx = ctx.tx
-    merging.lock(tx, first, second)
-    for duplicate in merging.doubles(tx, first, second):
-        new_member = memberships.find_member(tx, duplicate.seat_id)
+    merging.lock_people(tx, old_person_id, new_person_id)
+    for duplicate in merging.list_duplicate_memberships(tx, old_person_id, new_person_id):
+        new_member = memberships.find_member(tx, duplicate.membership_id)
         assert new_member is not None, "a seat that was just there"
-        old_member = memberships.find_latest(tx, new_member.group_id, first)
+        old_member = memberships.find_latest(tx, new_member.group_id, old_person_id)
         assert old_member is not None, "one of two seats"
-        group_ctx = within(ctx, new_member.group_id)
+        group_ctx = make_group_context(ctx, new_member.group_id)
         memberships.end_membership(tx, new_member.id, group_ctx.now)
         offices.merge_offices(group_ctx, new_member, old_member)
         group_ctx.emit(MembershipClaimed(new_member.number, old_member.number))
         group_ctx.emit(MemberLeft(new_member.number))
-    merging.absorb(tx, first, second)
+    merging.absorb_person(tx, old_person_id, new_person_id)

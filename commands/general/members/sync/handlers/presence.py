@@ -9,13 +9,19 @@ from datetime import timedelta
 from bot.addresses import ChannelRef
 from bot.framework.context import CommandContext
 from bot.framework.events import MembersChanged
-from bot.framework.member_events import MemberDeactivated, PersonSeen, ProfileSeen, RolesCounted
+from bot.framework.member_events import MemberDeactivated, MemberStatusReported, ProfileReported, RolesCounted
 from bot.models.interactions import Reply, RequestSource
 from bot.models.member_sync import MemberStatus
 from bot.models.members import GroupStatus, Role, RoleSyncMode
-from commands.general.members.sync.commands import END_MEMBERSHIP_JOB, Deleted, Moved, Open, Seen
+from commands.general.members.sync.commands import (
+    END_MEMBERSHIP_JOB,
+    MarkRolesDeleted,
+    ResumeChannel,
+    SyncMemberStatus,
+    UpdateChannelId,
+)
 from commands.general.members.sync.handlers import role_mappings
-from commands.general.members.sync.handlers.role_mappings import Joins
+from commands.general.members.sync.handlers.role_mappings import AutoJoin
 from storage.account import delivery_log, linking
 from storage.audit import append_entry
 from storage.engine import address_changes, dead_letters, outbox
@@ -24,153 +30,187 @@ from storage.members import role_mappings as mapping_storage
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-KEPT = timedelta(days=30)
+LAPSE_PERIOD = timedelta(days=30)
 """How long a member can be deactivated before their membership ends."""
-_SOON = timedelta(seconds=10)
+_SYNC_DELAY = timedelta(seconds=10)
 
 
-def seen(ctx: CommandContext[UnitOfWork], command: Seen) -> Reply:
+def sync_member_status(ctx: CommandContext[UnitOfWork], command: SyncMemberStatus) -> Reply:
     """Apply a platform's report that a person has left or entered a channel or workspace, or has other roles."""
-    status = ctx.request.known.sighting
+    status = ctx.request.platform_info.member_status
     is_relevant = ctx.group_or_none is not None or not ctx.request.channel.channel
     if status is None or not is_relevant:
         return Reply(())
     tx, channel = ctx.tx, ctx.request.channel
-    mappings = mapping_storage.in_space(tx, mapping_storage.space_of(channel)) if status.marks else []
-    for group_id in sorted({mapping.group_id for mapping in mappings if mapping.mark in status.marks}):
+    mappings = (
+        mapping_storage.list_for_workspace(tx, mapping_storage.get_workspace_address(channel))
+        if status.role_ids
+        else []
+    )
+    for group_id in sorted(
+        {mapping.group_id for mapping in mappings if mapping.platform_role_id in status.role_ids}
+    ):
         people.lock_group(tx, group_id)
-        group_ctx = within(ctx, group_id)
-        if group_ctx.group.stage is not GroupStatus.CLOSED and status.here is not False:
-            role_mappings.seen(group_ctx, status, ctx.request.known.name, Joins.BY_NEW_ROLE)
-    if status.here is not None:
-        sync_state.note(tx, status.account, channel.home, here=status.here)
-    ctx.emit(ProfileSeen(status.account))
-    _update_seats(ctx, status)
+        group_ctx = make_group_context(ctx, group_id)
+        if group_ctx.group.status is not GroupStatus.CLOSED and status.is_present is not False:
+            role_mappings.apply_platform_roles(
+                group_ctx, status, ctx.request.platform_info.name, AutoJoin.ON_NEW_ROLE
+            )
+    if status.is_present is not None:
+        sync_state.set_channel_presence(
+            tx, status.account, channel.without_thread, is_present=status.is_present
+        )
+    ctx.emit(ProfileReported(status.account))
+    _update_activation(ctx, status)
     return Reply(())
 
 
-def person_seen(ctx: CommandContext[UnitOfWork], event: PersonSeen) -> None:
+def sync_caller(ctx: CommandContext[UnitOfWork], event: MemberStatusReported) -> None:
     """Update the caller's membership from their request: reactivate them, or admit them by a mapped role."""
-    known = ctx.request.known
-    status = known.sighting or MemberStatus(ctx.account)
-    roles_changed = ctx.group.follows is not RoleSyncMode.NOTHING and role_mappings.seen(
-        ctx, status, known.name, Joins.ALWAYS
+    known = ctx.request.platform_info
+    status = known.member_status or MemberStatus(ctx.account)
+    roles_changed = ctx.group.role_sync_mode is not RoleSyncMode.OFF and role_mappings.apply_platform_roles(
+        ctx, status, known.name, AutoJoin.ALWAYS
     )
-    platform_role_id = ctx.membership_or_none.held_by if ctx.membership_or_none else ""
-    if roles_changed or ctx.person.gone or (platform_role_id and status.has(platform_role_id) is False):
-        if status.here:
-            sync_state.note(ctx.tx, status.account, ctx.request.channel.home, here=True)
-        _update_seats(ctx, status)
+    platform_role_id = ctx.membership_or_none.platform_role_id if ctx.membership_or_none else ""
+    if (
+        roles_changed
+        or ctx.person_id.is_deactivated
+        or (platform_role_id and status.has_role(platform_role_id) is False)
+    ):
+        if status.is_present:
+            sync_state.set_channel_presence(
+                ctx.tx, status.account, ctx.request.channel.without_thread, is_present=True
+            )
+        _update_activation(ctx, status)
 
 
-def _update_seats(ctx: CommandContext[UnitOfWork], sighting: MemberStatus) -> None:
+def _update_activation(ctx: CommandContext[UnitOfWork], status: MemberStatus) -> None:
     """Deactivate or reactivate a person in each of their groups. No other code makes this decision."""
-    tx, person_id = ctx.tx, people.find_person_id(ctx.tx, sighting.account)
+    tx, person_id = ctx.tx, people.find_person_id(ctx.tx, status.account)
     if person_id is None:
         return
-    for group_ctx in _groups_of(ctx, person_id):
-        if group_ctx.group.follows is not RoleSyncMode.NOTHING:
-            role_mappings.seen(group_ctx, sighting, "", Joins.NEVER)
+    for group_ctx in _iter_group_contexts(ctx, person_id):
+        if group_ctx.group.role_sync_mode is not RoleSyncMode.OFF:
+            role_mappings.apply_platform_roles(group_ctx, status, "", AutoJoin.NEVER)
         member = memberships.find_latest(tx, group_ctx.group.id, person_id)
-        if member is None or member.until is not None:
+        if member is None or member.ended_at is not None:
             continue
-        has_left = not member.by_mail and sync_state.has_left(tx, person_id, member.group_id)
+        has_left = not member.started_by_email and sync_state.has_left_group(tx, person_id, member.group_id)
         is_protected = member.role is Role.COORDINATOR or offices.has_mandate(member, group_ctx.now)
         # Only the members can remove a protected office holder.
-        needs_role = bool(member.held_by) and not is_protected
-        lost_role = not has_left and needs_role and member.held_by not in sync_state.roles_of(tx, person_id)
+        needs_role = bool(member.platform_role_id) and not is_protected
+        lost_role = (
+            not has_left
+            and needs_role
+            and member.platform_role_id not in sync_state.get_platform_roles(tx, person_id)
+        )
         if lost_role is not member.lost_role:
-            memberships.get_row(tx, member.id).lost_role = lost_role
-        if member.gone_at is None and (has_left or lost_role):
-            _rests(group_ctx, member)
+            memberships.get_membership_row(tx, member.id).lost_role = lost_role
+        if member.deactivated_at is None and (has_left or lost_role):
+            _deactivate_member(group_ctx, member)
             if lost_role:  # The role itself may have been deleted.
-                sync_requests.ask(tx, member.group_id, group_ctx.now + _SOON)
-        elif member.gone_at is not None and not (has_left or lost_role):
-            _returns(group_ctx, member)
+                sync_requests.request_group_sync(tx, member.group_id, group_ctx.now + _SYNC_DELAY)
+        elif member.deactivated_at is not None and not (has_left or lost_role):
+            _reactivate_member(group_ctx, member)
 
 
-def _groups_of(ctx: CommandContext[UnitOfWork], person_id: int) -> Iterator[CommandContext[UnitOfWork]]:
+def _iter_group_contexts(
+    ctx: CommandContext[UnitOfWork], person_id: int
+) -> Iterator[CommandContext[UnitOfWork]]:
     """Yield a context for each group that is not closed and in which a person has or had a membership.
 
     The groups are locked in the order of their ids.
     """
-    for group_id in sync_state.groups_ever(ctx.tx, person_id):
+    for group_id in sync_state.list_all_group_ids(ctx.tx, person_id):
         people.lock_group(ctx.tx, group_id)
-        if (group_ctx := within(ctx, group_id)).group.stage is not GroupStatus.CLOSED:
+        if (group_ctx := make_group_context(ctx, group_id)).group.status is not GroupStatus.CLOSED:
             yield group_ctx
 
 
-def within(ctx: CommandContext[UnitOfWork], group_id: int) -> CommandContext[UnitOfWork]:
+def make_group_context(ctx: CommandContext[UnitOfWork], group_id: int) -> CommandContext[UnitOfWork]:
     """Return a copy of the context for another group, without a membership.
 
     Its time is never earlier than the group's last audit entry.
     """
     group = people.get_group(ctx.tx, group_id)
-    now = max(ctx.now, ctx.tx.last_at(group))
+    now = max(ctx.now, ctx.tx.get_last_entry_time(group))
     return replace(ctx, group_or_none=group, membership_or_none=None, now=now)
 
 
-def _rests(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
-    memberships.get_row(ctx.tx, seat.id).gone_at = ctx.now
-    outbox.schedule_job(ctx.tx, END_MEMBERSHIP_JOB, str(seat.id), ctx.now + KEPT)
-    ctx.emit(MemberDeactivated(seat.number))
-    _tell(ctx, "place.gone", seat)
+def _deactivate_member(ctx: CommandContext[UnitOfWork], member: Member) -> None:
+    memberships.get_membership_row(ctx.tx, member.id).deactivated_at = ctx.now
+    outbox.schedule_job(ctx.tx, END_MEMBERSHIP_JOB, str(member.id), ctx.now + LAPSE_PERIOD)
+    ctx.emit(MemberDeactivated(member.number))
+    _publish_change(ctx, "place.gone", member)
     delivery_log.wake_coordinators(ctx.tx, ctx.group.id, ctx.now)
 
 
-def _returns(ctx: CommandContext[UnitOfWork], seat: Member) -> None:
-    memberships.get_row(ctx.tx, seat.id).gone_at = None
-    outbox.cancel_jobs(ctx.tx, END_MEMBERSHIP_JOB, str(seat.id))
-    _tell(ctx, "place.back", seat)
+def _reactivate_member(ctx: CommandContext[UnitOfWork], member: Member) -> None:
+    memberships.get_membership_row(ctx.tx, member.id).deactivated_at = None
+    outbox.cancel_jobs(ctx.tx, END_MEMBERSHIP_JOB, str(member.id))
+    _publish_change(ctx, "place.back", member)
 
 
-def _tell(ctx: CommandContext[UnitOfWork], entry: str, seat: Member) -> None:
+def _publish_change(ctx: CommandContext[UnitOfWork], kind: str, member: Member) -> None:
     """Log a change of activation and emit `MembersChanged`."""
-    log_member_event(ctx, entry, seat)
+    log_sync_event(ctx, kind, member)
     # Only the member's own click takes a place that a poll reserves for their role. A background sync would
     # give it to somebody who may not want it.
-    by_role = bool(seat.held_by) and ctx.request.source is not RequestSource.PLACE
-    status = ctx.request.known.sighting
-    ctx.emit(MembersChanged((seat.number,), by_role=by_role, since=status.since if status else None))
+    by_role = bool(member.platform_role_id) and ctx.request.source is not RequestSource.PLATFORM_EVENT
+    status = ctx.request.platform_info.member_status
+    ctx.emit(MembersChanged((member.number,), by_role=by_role, since=status.joined_at if status else None))
 
 
-def log_member_event(ctx: CommandContext[UnitOfWork], entry: str, seat: Member) -> int:
+def log_sync_event(ctx: CommandContext[UnitOfWork], kind: str, member: Member) -> int:
     """Append an audit entry about a member, with no actor, and return its number."""
-    facts = {"participant": seat.number}
-    return append_entry(ctx.tx, ctx.group.id, entry, ctx.now, by=None, subject=f"#{seat.number}", facts=facts)
+    facts = {"participant": member.number}
+    return append_entry(
+        ctx.tx, ctx.group.id, kind, ctx.now, actor=None, subject=f"#{member.number}", facts=facts
+    )
 
 
-def members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
+def handle_members_changed(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     """Update the acting coordinators, and request a sync unless members only changed their own membership.
 
     The platform is asked about people whom others have added. It is also asked after each of its own
     events, because a sync that was in progress may have reported an older state.
     """
-    sync_state.keep_coordinated(ctx.tx, ctx.group.id, ctx.now)
+    sync_state.update_acting_coordinators(ctx.tx, ctx.group.id, ctx.now)
     caller = ctx.membership_or_none
-    if ctx.request.source is RequestSource.PLACE or (
+    if ctx.request.source is RequestSource.PLATFORM_EVENT or (
         caller is not None and event.participants != (caller.number,)
     ):
-        sync_requests.ask(ctx.tx, ctx.group.id, ctx.now + _SOON)
+        sync_requests.request_group_sync(ctx.tx, ctx.group.id, ctx.now + _SYNC_DELAY)
 
 
-def deleted(ctx: CommandContext[UnitOfWork], command: Deleted) -> Reply:
+def mark_roles_deleted(ctx: CommandContext[UnitOfWork], command: MarkRolesDeleted) -> Reply:
     """Record that platform roles were deleted. Their holders stay members until a coordinator maps another role."""
     tx, channel = ctx.tx, ctx.request.channel
-    for mapping in mapping_storage.in_space(tx, mapping_storage.space_of(channel)):
-        if mapping.mark not in command.roles or mapping.gone:
+    for mapping in mapping_storage.list_for_workspace(tx, mapping_storage.get_workspace_address(channel)):
+        if mapping.platform_role_id not in command.roles or mapping.is_deleted:
             continue
         people.lock_group(tx, mapping.group_id)
-        mapping_storage.lose(tx, mapping.id)
+        mapping_storage.mark_role_deleted(tx, mapping.id)
         # Where holders are only counted, a click without the role looks the same whether the role was revoked
         # or deleted.
-        for member in memberships.by_role(tx, mapping.group_id, mapping.mark) if mapping.people else ():
-            if member.lost_role and member.gone_at is not None and member.gone_at > mapping.counted_at:
-                for account in linking.of_participant(tx, mapping.group_id, member.number):
+        for member in (
+            memberships.list_dependent_on_role(tx, mapping.group_id, mapping.platform_role_id)
+            if mapping.holder_count
+            else ()
+        ):
+            if (
+                member.lost_role
+                and member.deactivated_at is not None
+                and member.deactivated_at > mapping.counted_at
+            ):
+                for account in linking.list_participant_accounts(tx, mapping.group_id, member.number):
                     if account.platform == channel.platform:
-                        sync_state.note_roles(tx, member.person_id, account, {mapping.mark}, set())
-                        _update_seats(ctx, MemberStatus(account))
-        within(ctx, mapping.group_id).emit(RolesCounted(ctx.now))
+                        sync_state.update_platform_roles(
+                            tx, member.person_id, account, {mapping.platform_role_id}, set()
+                        )
+                        _update_activation(ctx, MemberStatus(account))
+        make_group_context(ctx, mapping.group_id).emit(RolesCounted(ctx.now))
         delivery_log.wake_coordinators(tx, mapping.group_id, ctx.now)
     return Reply(())
 
@@ -178,14 +218,14 @@ def deleted(ctx: CommandContext[UnitOfWork], command: Deleted) -> Reply:
 # Channels
 
 
-def opened(ctx: CommandContext[UnitOfWork], command: Open) -> Reply:
+def resume_channel(ctx: CommandContext[UnitOfWork], command: ResumeChannel) -> Reply:
     """Retry the sync requests and dead letters of a channel that is accessible again."""
-    sync_requests.ask_again(ctx.tx, str(ctx.request.channel.home), ctx.now)
-    dead_letters.retry_dead_letters(ctx.tx, str(ctx.request.channel.home), ctx.now)
+    sync_requests.request_channel_sync(ctx.tx, str(ctx.request.channel.without_thread), ctx.now)
+    dead_letters.retry_dead_letters(ctx.tx, str(ctx.request.channel.without_thread), ctx.now)
     return Reply(())
 
 
-def moved(ctx: CommandContext[UnitOfWork], command: Moved) -> Reply:
+def update_channel_id(ctx: CommandContext[UnitOfWork], command: UpdateChannelId) -> Reply:
     """Move a channel's group, cards and queued messages to the channel's new id."""
-    address_changes.move_channel(ctx.tx, ctx.request.channel.home, ChannelRef.parse(command.to))
+    address_changes.move_channel(ctx.tx, ctx.request.channel.without_thread, ChannelRef.parse(command.to))
     return Reply(())

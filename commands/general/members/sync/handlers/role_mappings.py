@@ -28,9 +28,9 @@ from bot.models.interactions import FieldType, Form, FormField, Reply
 from bot.models.member_sync import MemberStatus
 from bot.models.members import JoinMethod, Role, RoleSyncMode
 from bot.rendering.role_labels import format_role
-from commands.general.members.sync.commands import Counted, ReplaceRole
+from commands.general.members.sync.commands import ReplaceDeletedRole, UpdateRoleCounts
 from storage.account import erased_accounts
-from storage.audit import NewEntity, append_entry, log_event
+from storage.audit import AuditSubject, append_entry, log_event
 from storage.db.normalize import normalize_name
 from storage.groups import groups
 from storage.members import memberships, offices, people, role_mappings, sync_requests, sync_state
@@ -42,45 +42,53 @@ from storage.session import UnitOfWork
 # Adding and removing mappings
 
 
-def followed(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyText:
+def add_role_mapping(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -> LazyText:
     """Map a platform role, make its known holders members, and return a sentence that describes the effect."""
     tx, group, role = ctx.tx, ctx.group, event.role
-    stakeholder_id = _stakeholder(tx, group.id, event.stakeholder) if event.stakeholder else None
-    previous = role_mappings.by_mark(tx, group.id, role.mark)
-    if previous is not None and previous.role is not event.part:
+    stakeholder_id = _get_or_add_stakeholder(tx, group.id, event.stakeholder) if event.stakeholder else None
+    previous = role_mappings.find_by_platform_role(tx, group.id, role.platform_role_id)
+    if previous is not None and previous.role is not event.group_role:
         _end_mapping(ctx, previous)
-    role_mappings.add(
+    role_mappings.add_mapping(
         tx,
         group_id=group.id,
-        space=role_mappings.space_of(ctx.request.channel),
-        mark=role.mark,
+        workspace=role_mappings.get_workspace_address(ctx.request.channel),
+        platform_role_id=role.platform_role_id,
         name=role.name,
         stakeholder_id=stakeholder_id,
-        role=event.part,
-        people=role.people if role.unread else 0,
+        role=event.group_role,
+        holder_count=role.member_count if role.failure else 0,
         counted_at=ctx.now,
     )
-    _note(ctx)
-    facts = {"role": role.name, "stakeholder": event.stakeholder, "part": event.part.value}
-    _append(ctx, "place.followed", facts)
-    erased = erased_accounts.among(tx, role.accounts)
+    _update_sync_mode(ctx)
+    facts = {"role": role.name, "stakeholder": event.stakeholder, "part": event.group_role.value}
+    _log_mapping_event(ctx, "place.followed", facts)
+    erased = erased_accounts.filter_erased(tx, role.accounts)
     for account, name in role.accounts.items():
         if account not in erased or people.find_person_id(tx, account) is not None:
-            seen(ctx, MemberStatus(account, marks=frozenset((role.mark,))), name, Joins.ALWAYS)
+            apply_platform_roles(
+                ctx,
+                MemberStatus(account, role_ids=frozenset((role.platform_role_id,))),
+                name,
+                AutoJoin.ALWAYS,
+            )
     # Otherwise the caller would be counted twice.
-    if (caller_status := ctx.request.known.sighting) is not None:
-        seen(ctx, caller_status, ctx.request.known.name, Joins.NEVER)
-    sync_requests.ask(tx, group.id, ctx.now)
-    if event.part is not Role.MEMBER:
+    if (caller_status := ctx.request.platform_info.member_status) is not None:
+        apply_platform_roles(ctx, caller_status, ctx.request.platform_info.name, AutoJoin.NEVER)
+    sync_requests.request_group_sync(tx, group.id, ctx.now)
+    if event.group_role is not Role.MEMBER:
         return Text(
-            "Who has {role} gets this role here: {part}.", role=role.name, part=format_role(event.part)
+            "Who has {role} gets this role here: {part}.", role=role.name, part=format_role(event.group_role)
         )
     return Plural(
-        "{n} person with {role} can vote.", "{n} people with {role} can vote.", n=role.people, role=role.name
+        "{n} person with {role} can vote.",
+        "{n} people with {role} can vote.",
+        n=role.member_count,
+        role=role.name,
     )
 
 
-def dropped(ctx: CommandContext[UnitOfWork], event: RoleMappingRemoved) -> LazyText | None:
+def remove_role_mapping(ctx: CommandContext[UnitOfWork], event: RoleMappingRemoved) -> LazyText | None:
     """Delete a role mapping and end the memberships that depend on it.
 
     Coordinators and protected office holders stay members.
@@ -88,150 +96,173 @@ def dropped(ctx: CommandContext[UnitOfWork], event: RoleMappingRemoved) -> LazyT
     Returns:
         A confirmation, or None if the role is not mapped.
     """
-    mapping = role_mappings.by_mark(ctx.tx, ctx.group.id, event.role.mark)
+    mapping = role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, event.role.platform_role_id)
     if mapping is None:
         return None
     _end_mapping(ctx, mapping)
-    role_mappings.remove(ctx.tx, mapping.id)
-    for member in memberships.by_role(ctx.tx, ctx.group.id, mapping.mark):
+    role_mappings.delete_mapping(ctx.tx, mapping.id)
+    for member in memberships.list_dependent_on_role(ctx.tx, ctx.group.id, mapping.platform_role_id):
         if offices.is_protected(ctx, member) or member.role is Role.COORDINATOR:
-            memberships.get_row(ctx.tx, member.id).held_by = ""
+            memberships.get_membership_row(ctx.tx, member.id).platform_role_id = ""
             continue
         offices.require_not_involved(ctx, member)
         # Votes that were already cast still count.
         ctx.emit(MemberDeactivated(member.number))
         # They did not leave of their own accord.
-        memberships.get_row(ctx.tx, member.id).lost_role = True
-        subject = NewEntity(member.group_id, f"#{member.number}")
+        memberships.get_membership_row(ctx.tx, member.id).lost_role = True
+        subject = AuditSubject(member.group_id, f"#{member.number}")
         offices.end_membership(
             ctx, member, log_event(ctx, "member.removed", subject, {"participant": member.number})
         )
         ctx.emit(MemberLeft(member.number))
-    _note(ctx)
+    _update_sync_mode(ctx)
     ctx.emit(RolesCounted(ctx.now))
-    _append(ctx, "place.dropped", {"role": mapping.name})
+    _log_mapping_event(ctx, "place.dropped", {"role": mapping.name})
     return Text("{role} no longer counts here.", role=mapping.name)
 
 
-def _end_mapping(ctx: CommandContext[UnitOfWork], mark: RoleMapping) -> None:
+def _end_mapping(ctx: CommandContext[UnitOfWork], mapping: RoleMapping) -> None:
     """Take away the office that a platform role gave. Coordinators keep theirs until the members decide."""
-    for member in memberships.with_mark(ctx.tx, ctx.group.id, mark.mark):
-        if member.mapped_role != mark.role.value:
+    for member in memberships.list_with_platform_role(ctx.tx, ctx.group.id, mapping.platform_role_id):
+        if member.mapped_role != mapping.role.value:
             continue
-        if mark.role is Role.COORDINATOR and _must_stay(ctx, member):
-            offices.keep_mapped_role(ctx, member)
+        if mapping.role is Role.COORDINATOR and _must_stay(ctx, member):
+            offices.make_mapped_role_permanent(ctx, member)
         else:
             offices.set_mapped_role(ctx, member, None)
 
 
-def _must_stay(ctx: CommandContext[UnitOfWork], seat: Member) -> bool:
-    is_frozen = bool(office_votes.list_pending(ctx.tx, seat.group_id))
-    return is_frozen or offices.is_protected(ctx, seat) or memberships.is_last_coordinator(ctx.tx, seat)
+def _must_stay(ctx: CommandContext[UnitOfWork], member: Member) -> bool:
+    is_frozen = bool(office_votes.list_pending(ctx.tx, member.group_id))
+    return is_frozen or offices.is_protected(ctx, member) or memberships.is_last_coordinator(ctx.tx, member)
 
 
-def _note(ctx: CommandContext[UnitOfWork]) -> None:
+def _update_sync_mode(ctx: CommandContext[UnitOfWork]) -> None:
     """Store whether the platform roles that come with each request matter to the group."""
     mappings = role_mappings.list_for_group(ctx.tx, ctx.group.id)
     grants_roles = any(mapping.role is not Role.MEMBER for mapping in mappings)
-    mode = RoleSyncMode.PARTS if grants_roles else RoleSyncMode.VOTERS if mappings else RoleSyncMode.NOTHING
-    groups.get_row(ctx.tx, ctx.group.id).follows = mode
+    mode = RoleSyncMode.ALL_ROLES if grants_roles else RoleSyncMode.VOTERS if mappings else RoleSyncMode.OFF
+    groups.get_group_row(ctx.tx, ctx.group.id).role_sync_mode = mode
 
 
-def _stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
+def _get_or_add_stakeholder(tx: UnitOfWork, group_id: int, name: str) -> int:
     """Return the id of the stakeholder group with this name, adding or reopening it if necessary."""
     stakeholders = groups.list_stakeholders(tx, group_id)
-    if not any(stakeholder.folded == normalize_name(name) for stakeholder in stakeholders):
+    if not any(stakeholder.normalized_name == normalize_name(name) for stakeholder in stakeholders):
         groups.add_stakeholder(tx, group_id, name, len(stakeholders))
         stakeholders = groups.list_stakeholders(tx, group_id)
-    match = next(stakeholder for stakeholder in stakeholders if stakeholder.folded == normalize_name(name))
+    match = next(
+        stakeholder for stakeholder in stakeholders if stakeholder.normalized_name == normalize_name(name)
+    )
     if match.closed:
-        groups.change_stakeholder(tx, match.id, match.name, len(stakeholders), closed=False)
+        groups.update_stakeholder(tx, match.id, match.name, len(stakeholders), closed=False)
     return match.id
 
 
-def _append(ctx: CommandContext[UnitOfWork], kind: str, facts: dict[str, str]) -> None:
+def _log_mapping_event(ctx: CommandContext[UnitOfWork], kind: str, facts: dict[str, str]) -> None:
     actor = ctx.membership_or_none.number if ctx.membership_or_none else None
-    append_entry(ctx.tx, ctx.group.id, kind, ctx.now, by=actor, facts=dict(facts))
+    append_entry(ctx.tx, ctx.group.id, kind, ctx.now, actor=actor, facts=dict(facts))
 
 
 # Applying a person's platform roles
 
 
-class Joins(Enum):
+class AutoJoin(Enum):
     """When a non-member who has a mapped role becomes a member."""
 
     NEVER = auto()
-    BY_NEW_ROLE = auto()
+    ON_NEW_ROLE = auto()
     """Only if the role is new to them. Nobody who left the group or erased their data is brought back unasked."""
     ALWAYS = auto()
 
 
-def seen(ctx: CommandContext[UnitOfWork], sighting: MemberStatus, name: str, joins: Joins) -> bool:
+def apply_platform_roles(
+    ctx: CommandContext[UnitOfWork], status: MemberStatus, name: str, auto_join: AutoJoin
+) -> bool:
     """Store which mapped roles an account has, and update its membership, stakeholder group and role to match.
 
     Returns:
         Whether the account's roles changed or it became a member.
     """
-    tx, group, account = ctx.tx, ctx.group, sighting.account
+    tx, group, account = ctx.tx, ctx.group, status.account
     mappings = role_mappings.list_for_group(tx, group.id)
     reported = [
         mapping
         for mapping in mappings
-        if mapping.space == role_mappings.space_of(ctx.request.channel) and not mapping.gone
+        if mapping.workspace == role_mappings.get_workspace_address(ctx.request.channel)
+        and not mapping.is_deleted
     ]
     held, lost = (
-        {mapping.mark for mapping in reported if sighting.has(mapping.mark) is is_held}
+        {
+            mapping.platform_role_id
+            for mapping in reported
+            if status.has_role(mapping.platform_role_id) is is_held
+        }
         for is_held in (True, False)
     )
     person_id = people.find_person_id(tx, account)
-    if person_id is None and held and joins is Joins.BY_NEW_ROLE and erased_accounts.among(tx, [account]):
+    if (
+        person_id is None
+        and held
+        and auto_join is AutoJoin.ON_NEW_ROLE
+        and erased_accounts.filter_erased(tx, [account])
+    ):
         return False
-    if person_id is None and (not held or joins is Joins.NEVER):
+    if person_id is None and (not held or auto_join is AutoJoin.NEVER):
         return False
-    person_id = person_id or people.person_of(tx, account, name, ctx.now)
-    changed = sync_state.note_roles(tx, person_id, account, held, lost)
-    roles = sync_state.roles_of(tx, person_id)
-    own_mappings = [mapping for mapping in mappings if mapping.mark in roles]
-    live = [mapping for mapping in own_mappings if not mapping.gone]
-    voting_mapping = next((mapping for mapping in live if mapping.votes), None)
+    person_id = person_id or people.get_or_create_person(tx, account, name, ctx.now)
+    changed = sync_state.update_platform_roles(tx, person_id, account, held, lost)
+    roles = sync_state.get_platform_roles(tx, person_id)
+    own_mappings = [mapping for mapping in mappings if mapping.platform_role_id in roles]
+    live = [mapping for mapping in own_mappings if not mapping.is_deleted]
+    voting_mapping = next((mapping for mapping in live if mapping.gives_vote), None)
     member = memberships.find_latest(tx, group.id, person_id)
-    if member is None or member.until is not None:
-        is_new = joins is Joins.BY_NEW_ROLE and (member is None or bool(changed & held))
-        if not live or not (is_new or joins is Joins.ALWAYS) or (member is not None and member.removed):
+    if member is None or member.ended_at is not None:
+        is_new = auto_join is AutoJoin.ON_NEW_ROLE and (member is None or bool(changed & held))
+        if (
+            not live
+            or not (is_new or auto_join is AutoJoin.ALWAYS)
+            or (member is not None and member.removed)
+        ):
             return bool(changed)
-        name = name or people.name_of(tx, person_id)
-        member = _comes_in(ctx, person_id, name, voting_mapping or live[0], member, sighting.since)
-        changed.add(member.held_by)
-    elif voting_mapping is not None and member.held_by:
-        if member.held_by not in roles:
-            _speaks_for(ctx, member, voting_mapping, voting_mapping.mark)
-    elif voting_mapping is not None and member.votes and member.stakeholder_id is None and not member.pending:
+        name = name or people.get_person_name(tx, person_id)
+        member = _add_mapped_member(ctx, person_id, name, voting_mapping or live[0], member, status.joined_at)
+        changed.add(member.platform_role_id)
+    elif voting_mapping is not None and member.platform_role_id:
+        if member.platform_role_id not in roles:
+            _set_stakeholder(ctx, member, voting_mapping, voting_mapping.platform_role_id)
+    elif (
+        voting_mapping is not None
+        and member.can_vote
+        and member.stakeholder_id is None
+        and not member.pending
+    ):
         # They were already a member, so their membership does not depend on the role.
-        _speaks_for(ctx, member, voting_mapping, "")
+        _set_stakeholder(ctx, member, voting_mapping, "")
     highest_role = max((mapping.role for mapping in own_mappings), key=lambda role: role.rank, default=None)
-    _lends(ctx, member, highest_role)
+    _grant_mapped_role(ctx, member, highest_role)
     return bool(changed)
 
 
-def chosen(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> None:
+def apply_stakeholder_choice(ctx: CommandContext[UnitOfWork], event: StakeholderChosen) -> None:
     """Move a member who has several mapped roles to the stakeholder group of the one that they chose."""
     member = memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
-    mapping = role_mappings.by_mark(ctx.tx, ctx.group.id, event.role)
+    mapping = role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, event.role)
     assert member is not None, "who chooses is a member"
     assert mapping is not None, "it was offered"
-    _speaks_for(ctx, member, mapping, mapping.mark)
+    _set_stakeholder(ctx, member, mapping, mapping.platform_role_id)
 
 
-def _comes_in(
+def _add_mapped_member(
     ctx: CommandContext[UnitOfWork],
     person_id: int,
     name: str,
-    mark: RoleMapping,
-    before: Member | None,
+    mapping: RoleMapping,
+    previous: Member | None,
     since: datetime | None,
 ) -> Member:
     tx, group = ctx.tx, ctx.group
-    number = before.number if before else memberships.next_number(tx, group.id)
+    number = previous.number if previous else memberships.get_next_number(tx, group.id)
     membership_id = memberships.add_membership(
         tx,
         group.id,
@@ -240,23 +271,23 @@ def _comes_in(
         name,
         Role.MEMBER,
         ctx.now,
-        held_by=mark.mark,
-        stakeholder_id=mark.stakeholder_id,
-        arrival=JoinMethod.ROLE,
+        platform_role_id=mapping.platform_role_id,
+        stakeholder_id=mapping.stakeholder_id,
+        join_method=JoinMethod.ROLE,
     )
     facts: dict[str, AuditValue] = {
         "participant": number,
-        "stakeholder": mark.stakeholder,
+        "stakeholder": mapping.stakeholder,
         "role": Role.MEMBER.value,
         "state": "confirmed",
-        "user_group": mark.name,
+        "user_group": mapping.name,
     }
     append_entry(
         tx,
         group.id,
         "member.joined",
         ctx.now,
-        by=number,
+        actor=number,
         subject=f"#{number}",
         facts=facts,
         personal={"name": (ctx.generate_key(), name)},
@@ -267,14 +298,16 @@ def _comes_in(
     return member
 
 
-def _speaks_for(ctx: CommandContext[UnitOfWork], seat: Member, mark: RoleMapping, holds: str) -> None:
+def _set_stakeholder(
+    ctx: CommandContext[UnitOfWork], member: Member, mapping: RoleMapping, platform_role_id: str
+) -> None:
     """Move a member to a mapping's stakeholder group. Their membership then depends on `platform_role_id`, if any."""
-    row = memberships.edit_voter(ctx.tx, seat.id, ctx.now)
-    row.stakeholder_id, row.held_by = mark.stakeholder_id, holds
+    row = memberships.edit_voter(ctx.tx, member.id, ctx.now)
+    row.stakeholder_id, row.platform_role_id = mapping.stakeholder_id, platform_role_id
     facts: dict[str, AuditValue] = {
-        "participant": seat.number,
-        "from": seat.stakeholder,
-        "to": mark.stakeholder,
+        "participant": member.number,
+        "from": member.stakeholder,
+        "to": mapping.stakeholder,
         "state": "confirmed",
     }
     append_entry(
@@ -282,45 +315,50 @@ def _speaks_for(ctx: CommandContext[UnitOfWork], seat: Member, mark: RoleMapping
         ctx.group.id,
         "member.moved",
         ctx.now,
-        by=seat.number,
-        subject=f"#{seat.number}",
+        actor=member.number,
+        subject=f"#{member.number}",
         facts=facts,
     )
 
 
-def _lends(ctx: CommandContext[UnitOfWork], seat: Member, part: Role | None) -> None:
+def _grant_mapped_role(ctx: CommandContext[UnitOfWork], member: Member, role: Role | None) -> None:
     """Give a member a higher role for as long as they have the platform role that is mapped to it."""
-    granted = part if part is not None and part.rank > seat.role.rank else None
-    if not offices.set_mapped_role(ctx, seat, granted):
-        granted = Role(seat.mapped_role) if seat.mapped_role else None
-    current = memberships.find_member(ctx.tx, seat.id) if granted is not None else None
-    if granted is not None and current is not None and granted.rank > current.acts_as.rank:
-        row = memberships.get_row(ctx.tx, seat.id)
-        row.lent_role, row.lent_until = granted, None
+    granted = role if role is not None and role.rank > member.role.rank else None
+    if not offices.set_mapped_role(ctx, member, granted):
+        granted = Role(member.mapped_role) if member.mapped_role else None
+    current = memberships.find_member(ctx.tx, member.id) if granted is not None else None
+    if granted is not None and current is not None and granted.rank > current.effective_role.rank:
+        row = memberships.get_membership_row(ctx.tx, member.id)
+        row.temporary_role, row.temporary_role_until = granted, None
 
 
 # Replacing a deleted role
 
 
-def replace_role(ctx: CommandContext[UnitOfWork], command: ReplaceRole) -> Reply:
+def replace_deleted_role(ctx: CommandContext[UnitOfWork], command: ReplaceDeletedRole) -> Reply:
     """Replace the mapping of a deleted platform role with one for another role, keeping its members."""
     tx, old = ctx.tx, command.old
     role = next(
-        (user_group for user_group in ctx.request.known.user_groups.values() if user_group.mark), None
+        (
+            user_group
+            for user_group in ctx.request.platform_info.user_groups.values()
+            if user_group.platform_role_id
+        ),
+        None,
     )
     if role is None:
         raise not_found(Text("There is no role or user group {name} here.", name=" ".join(command.role)))
     _end_mapping(ctx, old)
-    role_mappings.remove(tx, old.id)
-    memberships.give_other_role(tx, ctx.group.id, old.mark, role.mark)
+    role_mappings.delete_mapping(tx, old.id)
+    memberships.replace_platform_role(tx, ctx.group.id, old.platform_role_id, role.platform_role_id)
     texts = ctx.emit(RoleMappingAdded(role, old.stakeholder, old.role))
-    _append(ctx, "place.dropped", {"role": old.name})
+    _log_mapping_event(ctx, "place.dropped", {"role": old.name})
     return Reply(tuple(map(Paragraph, texts)))
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_role_form(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
     """Offer a role picker in the form, if the platform has one."""
-    if not ctx.request.known.picks_roles:
+    if not ctx.request.platform_info.has_role_picker:
         return form
     role_field = FormField("role roles", Text("Role or user group"), FieldType.ROLES, required=True)
     return replace(form, fields=(role_field,))
@@ -329,14 +367,16 @@ def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form
 # Counting the holders of roles
 
 
-def counted(ctx: CommandContext[UnitOfWork], command: Counted) -> Reply:
+def update_role_counts(ctx: CommandContext[UnitOfWork], command: UpdateRoleCounts) -> Reply:
     """Store how many people have each mapped role. The command lists role ids and counts alternately."""
     counts = dict(zip(command.people[::2], map(int, command.people[1::2]), strict=True))
     counted_before: dict[int, datetime] = {}
-    for mapping in role_mappings.in_space(ctx.tx, role_mappings.space_of(ctx.request.channel)):
-        if mapping.mark in counts and not mapping.gone:
+    for mapping in role_mappings.list_for_workspace(
+        ctx.tx, role_mappings.get_workspace_address(ctx.request.channel)
+    ):
+        if mapping.platform_role_id in counts and not mapping.is_deleted:
             people.lock_group(ctx.tx, mapping.group_id)
-            role_mappings.count(ctx.tx, mapping.id, counts[mapping.mark], ctx.now)
+            role_mappings.set_holder_count(ctx.tx, mapping.id, counts[mapping.platform_role_id], ctx.now)
             counted_before[mapping.group_id] = max(
                 mapping.counted_at, counted_before.get(mapping.group_id, mapping.counted_at)
             )

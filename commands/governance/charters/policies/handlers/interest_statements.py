@@ -19,40 +19,40 @@ from storage.members import interests
 from storage.session import UnitOfWork
 
 
-def ask_everybody(ctx: CommandContext[UnitOfWork]) -> None:
+def request_all_statements(ctx: CommandContext[UnitOfWork]) -> None:
     """Ask every member for a statement of interest, after the standing question has changed."""
-    members = policies.members(ctx.tx, ctx.group.id)
+    members = policies.list_member_ids(ctx.tx, ctx.group.id)
     for participant, _ in members:
-        policies.ask_member(ctx.tx, ctx.group.id, participant, ctx.now)
-    delivery_log.wake_all(ctx.tx, (person_id for _, person_id in members), ctx.now)
+        policies.request_statement(ctx.tx, ctx.group.id, participant, ctx.now)
+    delivery_log.wake_planners(ctx.tx, (person_id for _, person_id in members), ctx.now)
 
 
-def ask_newcomers(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
+def request_newcomer_statements(ctx: CommandContext[UnitOfWork], event: MembersChanged) -> None:
     """Ask the changed members who have never made a statement to answer the standing question, if any."""
     tx, group = ctx.tx, ctx.group_or_none
-    if group is None or not policies.of_group(tx, group.id).member_question:
+    if group is None or not policies.get_policy(tx, group.id).member_question:
         return
     newcomers = [
         participant
         for participant in event.participants
-        if interests.last(tx, group.id, participant, None) is None
+        if interests.find_latest_statement(tx, group.id, participant, None) is None
     ]
     for participant in newcomers:
-        policies.ask_member(tx, group.id, participant, ctx.now)
+        policies.request_statement(tx, group.id, participant, ctx.now)
     delivery_log.wake_participants(tx, group.id, newcomers, ctx.now)
 
 
-def confirm(ctx: CommandContext[UnitOfWork], command: ConfirmStatement) -> Reply:
+def confirm_statement(ctx: CommandContext[UnitOfWork], command: ConfirmStatement) -> Reply:
     """Confirm that the caller's statement of interest is still correct, closing any pending request."""
     tx, group_id, number = ctx.tx, ctx.group.id, ctx.membership.number
-    statement = interests.last(tx, group_id, number, None)
+    statement = interests.find_latest_statement(tx, group_id, number, None)
     if not statement:
         declare = make_button(Text("Declare interest"), "member declare", group_id)
         raise CommandError(Text("You have made no statement of interest."), buttons=(declare,))
-    if policies.is_asked(tx, group_id, number):
+    if policies.has_statement_request(tx, group_id, number):
         facts = {"participant": number}
         audit.append_entry(
-            tx, group_id, "words.confirmed", ctx.now, by=number, subject=f"#{number}", facts=facts
+            tx, group_id, "words.confirmed", ctx.now, actor=number, subject=f"#{number}", facts=facts
         )
-        policies.member_answered(tx, group_id, number, ctx.now)
-    return Reply.of(Text("Your statement stays: “{statement}”", statement=statement))
+        policies.close_statement_request(tx, group_id, number, ctx.now)
+    return Reply.from_text(Text("Your statement stays: “{statement}”", statement=statement))

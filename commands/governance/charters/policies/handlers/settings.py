@@ -10,37 +10,39 @@ from bot.errors import FormRequired, require_change
 from bot.framework.context import CommandContext
 from bot.framework.signature import get_signature
 from bot.framework.undo import make_undo_buttons, undo_conflict_error
-from bot.i18n import Bold, Text, verbatim
+from bot.i18n import Bold, Text, verbatim_text
 from bot.models.interactions import Form, Reply, RequestSource
-from commands.governance.charters.policies.commands import Set, Show
+from commands.governance.charters.policies.commands import SetPolicy, ShowPolicy
 from commands.governance.charters.policies.handlers import interest_statements
 from storage import audit
 from storage.charters import policies
-from storage.charters.policies import OwnTexts
+from storage.charters.policies import ParticipationPolicy
 from storage.digests import pinned_card
 from storage.groups import groups
 from storage.meetings import meetings
 from storage.session import UnitOfWork
 
-_PARAMETERS: Final = Set.form.fields
+_PARAMETERS: Final = SetPolicy.form.fields
 """The command's parameter names, in the order of the policy's fields."""
-_NOTHING: Final = ("-", "–", "—", "none")
-_MEETINGS: Final = 20
+_CLEAR_KEYWORDS: Final = ("-", "–", "—", "none")
+_MAX_MEETINGS_REFRESHED: Final = 20
 """Number of upcoming meetings whose cards are updated with new terms."""
 
 
-def show(ctx: CommandContext[UnitOfWork], command: Show) -> Reply:
+def show_policy(ctx: CommandContext[UnitOfWork], command: ShowPolicy) -> Reply:
     """Show the group's terms and standing questions."""
-    policy = policies.of_group(ctx.tx, ctx.group.id)
-    edit = (ButtonRow((make_button(Text("Edit"), Set.path, ctx.group.id),)),) if ctx.is_coordinator else ()
-    return Reply((Heading(Text("Terms and questions")), _listed(policy), *edit))
+    policy = policies.get_policy(ctx.tx, ctx.group.id)
+    edit = (
+        (ButtonRow((make_button(Text("Edit"), SetPolicy.path, ctx.group.id),)),) if ctx.is_coordinator else ()
+    )
+    return Reply((Heading(Text("Terms and questions")), _render_policy(policy), *edit))
 
 
-def _listed(texts: OwnTexts) -> Block:
-    params = (get_signature(Set).by_name[name].kind for name in _PARAMETERS)
+def _render_policy(policy: ParticipationPolicy) -> Block:
+    params = (get_signature(SetPolicy).by_name[name].type for name in _PARAMETERS)
     rows = tuple(
-        (param.label or param.description, verbatim(text))
-        for param, text in zip(params, texts, strict=True)
+        (param.label or param.description, verbatim_text(text))
+        for param, text in zip(params, policy, strict=True)
         if text
     )
     return (
@@ -48,50 +50,58 @@ def _listed(texts: OwnTexts) -> Block:
     )
 
 
-def window(ctx: CommandContext[UnitOfWork], known: Mapping[str, Any], form: Form) -> Form:
+def customize_policy_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, Any], form: Form) -> Form:
     """Prefill the form with the current policy."""
-    return form.filled(dict(zip(_PARAMETERS, policies.of_group(ctx.tx, ctx.group.id), strict=True)))
+    return form.with_initial_values(
+        dict(zip(_PARAMETERS, policies.get_policy(ctx.tx, ctx.group.id), strict=True))
+    )
 
 
-def set_texts(ctx: CommandContext[UnitOfWork], command: Set) -> Reply:
+def set_policy(ctx: CommandContext[UnitOfWork], command: SetPolicy) -> Reply:
     """Set, keep or remove the terms and each standing question, and offer to undo the change.
 
     Raises:
         FormRequired: No text was given.
     """
-    before = policies.of_group(ctx.tx, ctx.group.id)
-    emptied = ctx.request.given.keys() & _PARAMETERS if ctx.request.source is RequestSource.FORM else set()
-    if command == Set() and not emptied:
-        raise FormRequired(Set.path)
+    before = policies.get_policy(ctx.tx, ctx.group.id)
+    emptied = (
+        ctx.request.arguments.keys() & _PARAMETERS if ctx.request.source is RequestSource.FORM else set()
+    )
+    if command == SetPolicy() and not emptied:
+        raise FormRequired(SetPolicy.path)
 
     def resolve_text(name: str, old: str) -> str:
         raw: str = getattr(command, name)
-        return "" if raw in _NOTHING or (not raw and name in emptied) else raw or old
+        return "" if raw in _CLEAR_KEYWORDS or (not raw and name in emptied) else raw or old
 
-    policy = OwnTexts(*map(resolve_text, _PARAMETERS, before))
+    policy = ParticipationPolicy(*map(resolve_text, _PARAMETERS, before))
     require_change(before, policy)
-    reply = _save(ctx, before, policy)
-    return Reply((*reply.blocks, ButtonRow(make_undo_buttons(ctx, Set, before=before, after=policy))))
+    reply = _save_policy(ctx, before, policy)
+    return Reply(
+        (*reply.blocks, ButtonRow(make_undo_buttons(ctx, SetPolicy, previous_state=before, after=policy)))
+    )
 
 
-def set_back(ctx: CommandContext[UnitOfWork], step: Mapping[str, Any]) -> Reply:
+def undo_set_policy(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Restore the previous policy, unless it has been changed again since."""
-    current = policies.of_group(ctx.tx, ctx.group.id)
-    if current != OwnTexts(*step["after"]):
+    current = policies.get_policy(ctx.tx, ctx.group.id)
+    if current != ParticipationPolicy(*undo_data["after"]):
         raise undo_conflict_error()
-    return _save(ctx, current, OwnTexts(*step["before"]))
+    return _save_policy(ctx, current, ParticipationPolicy(*undo_data["before"]))
 
 
-def _save(ctx: CommandContext[UnitOfWork], before: OwnTexts, texts: OwnTexts) -> Reply:
+def _save_policy(
+    ctx: CommandContext[UnitOfWork], before: ParticipationPolicy, policy: ParticipationPolicy
+) -> Reply:
     tx, group = ctx.tx, ctx.group
-    row = groups.get_row(tx, group.id)
-    row.terms, row.proposal_question, row.member_question = texts
-    changed = {name: new for name, old, new in zip(_PARAMETERS, before, texts, strict=True) if new != old}
-    audit.append_entry(tx, group.id, "words.set", ctx.now, by=ctx.membership.number, facts=changed)
+    row = groups.get_group_row(tx, group.id)
+    row.terms, row.proposal_question, row.member_question = policy
+    changed = {name: new for name, old, new in zip(_PARAMETERS, before, policy, strict=True) if new != old}
+    audit.append_entry(tx, group.id, "words.set", ctx.now, actor=ctx.membership.number, facts=changed)
     if "terms" in changed:
-        pinned_card.refresh(tx, group.id)
-        for meeting in meetings.list_upcoming(tx, group.id, _MEETINGS):
+        pinned_card.refresh_pinned_card(tx, group.id)
+        for meeting in meetings.list_upcoming(tx, group.id, _MAX_MEETINGS_REFRESHED):
             meetings.refresh_card(tx, meeting)
     if changed.get("member"):
-        interest_statements.ask_everybody(ctx)
-    return Reply((Paragraph(Text("{saved}", saved=Bold(Text("Saved:")))), _listed(texts)))
+        interest_statements.request_all_statements(ctx)
+    return Reply((Paragraph(Text("{saved}", saved=Bold(Text("Saved:")))), _render_policy(policy)))

@@ -3,123 +3,129 @@
 from __future__ import annotations
 
 from bot.models.interactions import Form
-from tests.support.expected_views import as_in_book
+from tests.support.expected_views import assert_matches_view
 from tests.support.harness import World
-from tests.support.scenarios.poll_group import GOVERNMENT, entries, seated
+from tests.support.scenarios.poll_group import GOVERNMENT, create_group_with, list_audit_kinds
 
-EIGHT = ("ana", "ben", "cleo", "dan", "eve", "fay", "gil", "hana")
-OUT = "You are no longer in the channel of Tea."
+MEMBER_NAMES = ("ana", "ben", "cleo", "dan", "eve", "fay", "gil", "hana")
+LEFT_CHANNEL_MESSAGE = "You are no longer in the channel of Tea."
 
 
-async def test_nobody_waits_for_who_is_gone_and_their_vote_stays(world: World) -> None:
-    ana, ben, cleo, dan, eve, fay, *_ = await seated(world, **dict.fromkeys(EIGHT, GOVERNMENT))
-    await ana.says('/action add "Minutes" who:@eve due:friday')
-    assert "0 of 8 voted, 6 needed." in (await ana.says('/poll "Adopt?" quorum:2/3')).post()
-    await eve.presses("Yes", on="P-1")
-    assert not (await eve.leaves()).posts, "she has voted"
-    assert "1 of 7 voted, 5 needed." in (await ben.leaves()).post()
-    await cleo.leaves()
-    assert "1 of 5 voted, 4 needed." in (await dan.leaves()).post()
-    assert not (await fay.leaves()).posts, "a poll needs at least two thirds of what it needed at first"
+async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) -> None:
+    ana, ben, cleo, dan, eve, fay, *_ = await create_group_with(
+        world, **dict.fromkeys(MEMBER_NAMES, GOVERNMENT)
+    )
+    await ana.send('/action add "Minutes" who:@eve due:friday')
+    assert "0 of 8 voted, 6 needed." in (await ana.send('/poll "Adopt?" quorum:2/3')).get_post()
+    await eve.click("Yes", on="P-1")
+    assert not (await eve.leave_workspace()).posts, "she has voted"
+    assert "1 of 7 voted, 5 needed." in (await ben.leave_workspace()).get_post()
+    await cleo.leave_workspace()
+    assert "1 of 5 voted, 4 needed." in (await dan.leave_workspace()).get_post()
+    assert not (await fay.leave_workspace()).posts, (
+        "a poll needs at least two thirds of what it needed at first"
+    )
 
     for rejected in (
-        await eve.presses("No", on="P-1"),
-        await eve.whispers("/poll list"),
-        await eve.says("/join"),
+        await eve.click("No", on="P-1"),
+        await eve.send_dm("/poll list"),
+        await eve.send("/join"),
     ):
-        assert rejected.text == OUT
-    inbox = (await eve.whispers("/inbox")).text
-    assert OUT in inbox
+        assert rejected.text == LEFT_CHANNEL_MESSAGE
+    inbox = (await eve.send_dm("/inbox")).text
+    assert LEFT_CHANNEL_MESSAGE in inbox
     assert "Adopt?" not in inbox
-    assert "5 members left during the vote." in (await ana.presses("Details", on="P-1")).text
+    assert "5 members left during the vote." in (await ana.click("Details", on="P-1")).text
 
-    assert "1 of 6 voted, 4 needed." in (await dan.returns()).post()
-    assert "2 of 6 voted" in (await dan.presses("No", on="P-1")).post()
-    await eve.returns()
-    assert "Changed: you now vote no." in (await eve.presses("No", on="P-1")).text
-    assert (await entries(world, "#5"))[-2:] == ["place.gone", "place.back"]
+    assert "1 of 6 voted, 4 needed." in (await dan.rejoin_workspace()).get_post()
+    assert "2 of 6 voted" in (await dan.click("No", on="P-1")).get_post()
+    await eve.rejoin_workspace()
+    assert "Changed: you now vote no." in (await eve.click("No", on="P-1")).text
+    assert (await list_audit_kinds(world, "#5"))[-2:] == ["place.gone", "place.back"]
 
 
-async def test_closing_waits_for_nobody_who_is_gone_or_away_and_the_quorum_keeps_its_floor(
+async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quorum_floor(
     world: World,
 ) -> None:
-    ana, ben, cleo, dan, _, fay, gil, hana = await seated(world, **dict.fromkeys(EIGHT, GOVERNMENT))
-    await hana.says('/away until:"in 30 days"')
-    assert "7 needed" in (await ana.says('/poll "Adopt?" quorum:all "in 9 days"')).post()
-    await ana.presses("Yes")
-    await ben.leaves()
-    await cleo.says("/member leave sure:yes")
-    await dan.whispers("/privacy erase")
-    assert (await dan.presses("Erase my data")).ok
-    assert (await ana.says('/member remove @eve "Left the ministry"')).ok
-    await fay.says('/away until:"in 30 days"')
-    await gil.says('/away until:"in 2 days"')
-    assert "1 person has not voted yet." in (await ana.says("/poll close P-1")).text, "he is back in time"
-    assert "2 of 6 voted, 5 needed." in (await gil.presses("Yes", on="P-1")).post()
-    assert "Close" in (await ana.presses("Details", on="P-1")).text
-    assert "Everybody has voted." in (await ana.says("/poll remind P-1")).text
-    assert (await ana.says("/poll close P-1 sure:yes")).ok
+    ana, ben, cleo, dan, _, fay, gil, hana = await create_group_with(
+        world, **dict.fromkeys(MEMBER_NAMES, GOVERNMENT)
+    )
+    await hana.send('/away until:"in 30 days"')
+    assert "7 needed" in (await ana.send('/poll "Adopt?" quorum:all "in 9 days"')).get_post()
+    await ana.click("Yes")
+    await ben.leave_workspace()
+    await cleo.send("/member leave sure:yes")
+    await dan.send_dm("/privacy erase")
+    assert (await dan.click("Erase my data")).ok
+    assert (await ana.send('/member remove @eve "Left the ministry"')).ok
+    await fay.send('/away until:"in 30 days"')
+    await gil.send('/away until:"in 2 days"')
+    assert "1 person has not voted yet." in (await ana.send("/poll close P-1")).text, "he is back in time"
+    assert "2 of 6 voted, 5 needed." in (await gil.click("Yes", on="P-1")).get_post()
+    assert "Close" in (await ana.click("Details", on="P-1")).text
+    assert "Everybody has voted." in (await ana.send("/poll remind P-1")).text
+    assert (await ana.send("/poll close P-1 sure:yes")).ok
 
 
-async def test_coordinators_read_one_line_and_after_a_month_the_membership_ends(world: World) -> None:
-    ana, ben, cleo, dan, *_ = await seated(world, **dict.fromkeys(EIGHT, GOVERNMENT))
-    await ana.says('/action add "Minutes" who:@ben due:friday')
+async def test_departures_are_reported_and_memberships_end_after_a_month(world: World) -> None:
+    ana, ben, cleo, dan, *_ = await create_group_with(world, **dict.fromkeys(MEMBER_NAMES, GOVERNMENT))
+    await ana.send('/action add "Minutes" who:@ben due:friday')
     for actor in (ben, cleo, dan):
-        await actor.leaves()
-    (notification,) = (await world.passes(days=1)).told("ana")
+        await actor.leave_workspace()
+    (notification,) = (await world.advance(days=1)).list_dms("ana")
     assert "3 members left the channel: ben, cleo and dan." in notification
-    message = world.card("They cannot read", "dm:ana").blocks
-    as_in_book("gone", message[:2], who="ben", who2="cleo", who3="dan")
-    await ana.presses("Remove them")
-    assert isinstance(world.answer, Form)
-    await ana.fills(world.answer, reason="They left.")
-    assert "Removed: ben, cleo and dan." in (await ana.presses("Remove 3 people")).text
-    assert (await ana.presses("Undo")).ok
-    await cleo.returns()
-    week = await world.passes(days=35)
-    assert "2 people were gone for a month, and are no longer members." in "".join(week.told("ana"))
-    assert "Minutes" in (await ana.says("/action list @ana")).text, "it went back to who added it"
-    assert "ben" not in (await ana.says("/member list")).text
-    assert "cleo" in (await ana.says("/member list")).text
+    message = world.get_message("They cannot read", "dm:ana").blocks
+    assert_matches_view("gone", message[:2], who="ben", who2="cleo", who3="dan")
+    await ana.click("Remove them")
+    assert isinstance(world.last_response, Form)
+    await ana.submit_form(world.last_response, reason="They left.")
+    assert "Removed: ben, cleo and dan." in (await ana.click("Remove 3 people")).text
+    assert (await ana.click("Undo")).ok
+    await cleo.rejoin_workspace()
+    week = await world.advance(days=35)
+    assert "2 people were gone for a month, and are no longer members." in "".join(week.list_dms("ana"))
+    assert "Minutes" in (await ana.send("/action list @ana")).text, "it went back to who added it"
+    assert "ben" not in (await ana.send("/member list")).text
+    assert "cleo" in (await ana.send("/member list")).text
 
 
-async def test_facilitators_coordinate_while_no_coordinator_is_there(world: World) -> None:
-    ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=GOVERNMENT)
-    await ana.says("/member role @ben facilitator")
-    assert not (await ben.says("/group set name:Coffee")).ok
-    await ana.leaves()
-    assert "Nobody coordinates Tea now. You can." in (await ben.whispers("/inbox")).text
-    assert "1 member left the channel: ana." in (await ben.whispers("/inbox")).text
-    assert (await ben.says("/group set name:Coffee")).ok
-    assert not (await cleo.says("/group set name:Cake")).ok
-    await ana.returns()
-    assert not (await ben.says("/group set name:Cake")).ok
-    assert "coordinates" not in (await ben.whispers("/inbox")).text
+async def test_facilitators_act_as_coordinators_while_none_is_present(world: World) -> None:
+    ana, ben, cleo = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=GOVERNMENT)
+    await ana.send("/member role @ben facilitator")
+    assert not (await ben.send("/group set name:Coffee")).ok
+    await ana.leave_workspace()
+    assert "Nobody coordinates Tea now. You can." in (await ben.send_dm("/inbox")).text
+    assert "1 member left the channel: ana." in (await ben.send_dm("/inbox")).text
+    assert (await ben.send("/group set name:Coffee")).ok
+    assert not (await cleo.send("/group set name:Cake")).ok
+    await ana.rejoin_workspace()
+    assert not (await ben.send("/group set name:Cake")).ok
+    assert "coordinates" not in (await ben.send_dm("/inbox")).text
 
 
-async def test_who_waits_to_be_let_in_reads_nothing_in_private(world: World) -> None:
-    ana, ben = world.people("ana", "ben")
-    await ana.says('/group create "Tea" rules:majority')
-    await ana.says("/group set joining:approved")
-    await ana.says('/poll "Adopt?"')
-    await ben.says("/join")
+async def test_pending_member_cannot_read_the_group_in_direct_messages(world: World) -> None:
+    ana, ben = world.get_actors("ana", "ben")
+    await ana.send('/group create "Tea" rules:majority')
+    await ana.send("/group set joining:approved")
+    await ana.send('/poll "Adopt?"')
+    await ben.send("/join")
     for line in ("/poll list", "/poll show P-1", "/record show", "/member list"):
-        assert (await ben.whispers(line)).text == "A coordinator has not let you in yet."
-    inbox = (await ben.whispers("/inbox")).text
+        assert (await ben.send_dm(line)).text == "A coordinator has not let you in yet."
+    inbox = (await ben.send_dm("/inbox")).text
     assert "You wait to be let in to Tea." in inbox
     assert "poll" not in inbox
 
 
-async def test_who_left_their_only_group_goes_on_reading_its_language(world: World) -> None:
-    ana, ben = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT)
-    await ana.says("/group set language:fr zone:Nairobi")
-    await ana.says('/member remove @ben "Autre poste"')
-    (message,) = (await world.passes(days=1)).told("ben")
+async def test_removed_member_keeps_the_locale_of_their_only_group(world: World) -> None:
+    ana, ben = await create_group_with(world, ana=GOVERNMENT, ben=GOVERNMENT)
+    await ana.send("/group set language:fr zone:Nairobi")
+    await ana.send('/member remove @ben "Autre poste"')
+    (message,) = (await world.advance(days=1)).list_dms("ben")
     assert "Vous n’êtes plus membre" in message
-    assert "Nairobi" in (await ben.whispers("/settings")).text
+    assert "Nairobi" in (await ben.send_dm("/settings")).text
 
 
-async def test_a_first_question_closes_by_the_clock_of_its_new_group(world: World) -> None:
-    (ana,) = world.people("ana")
-    assert (await ana.says('/group create "Tea" zone:Nairobi ask:"Adopt?"')).ok
-    assert "18:00 in Nairobi" in (await ana.says("/poll show P-1")).text
+async def test_first_poll_closes_in_the_timezone_of_the_new_group(world: World) -> None:
+    (ana,) = world.get_actors("ana")
+    assert (await ana.send('/group create "Tea" zone:Nairobi ask:"Adopt?"')).ok
+    assert "18:00 in Nairobi" in (await ana.send("/poll show P-1")).text

@@ -1,0 +1,20 @@
+"""The policy for creating groups in the browser, and the link that creates the first one."""
+
+from enum import StrEnum
+
+from adapters.common.links.signing import LinkClaims, LinkSigner
+from bot.framework.buttons import CREATE_GROUP_PATH
+
+
+class GroupCreationPolicy(StrEnum):
+    """The policy for who may create a group in the browser."""
+
+    MEMBERS = "members"
+    """Members of any group on this server. The operator creates the first group, by link or on this machine."""
+    EVERYBODY = "everybody"
+    NOBODY = "nobody"
+
+
+def make_first_group_url(links: LinkSigner) -> str:
+    """Return a link with which the operator can create a group while there is none."""
+    return links.make_url(LinkClaims("", CREATE_GROUP_PATH, can_create_group=True))

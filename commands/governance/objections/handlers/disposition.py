@@ -1,0 +1,62 @@
+"""The disposition of comments, which is published as "We asked, you said, we did"."""
+
+from __future__ import annotations
+
+from bot.blocks import Block, Heading, Paragraph, Table
+from bot.errors import not_found
+from bot.framework.context import CommandContext
+from bot.i18n import Code, Text
+from bot.models.interactions import Reply
+from bot.rendering.phrases import (
+    end_sentence,
+    format_comment_count,
+    format_response_counts,
+    join_lines,
+    with_label,
+)
+from commands.governance.objections.commands import ShowCommentDisposition
+from commands.governance.objections.permissions import require_public_comment_poll
+from commands.governance.objections.views import public_comments
+from storage.objections import comments
+from storage.session import UnitOfWork
+
+CHAT_PAGE_SIZE, WEB_PAGE_SIZE = 10, 200
+"""Rows per page in a chat and on the web."""
+
+
+def show_comment_disposition(ctx: CommandContext[UnitOfWork], command: ShowCommentDisposition) -> Reply:
+    """Show a summary of a poll's public comments, and a page of comments with their responses."""
+    tx, poll, limit = ctx.tx, command.poll, WEB_PAGE_SIZE if ctx.is_page else CHAT_PAGE_SIZE
+    require_public_comment_poll(ctx, poll)
+    page_comments, counts = (
+        comments.list_by_item(tx, poll.id, limit + 1, (command.sheet - 1) * limit),
+        comments.count_comments(tx, poll.id),
+    )
+    if not page_comments and command.sheet > 1:
+        raise not_found(Text("There is no page {page}.", page=command.sheet))
+    asked = Text("{question} {poll}", question=end_sentence(poll.question), poll=Code(poll.short_id))
+    said = format_comment_count(counts.comments)
+    done = format_response_counts(counts.answered, comments.count_accepted(tx, poll.id), counts.unanswered)
+    summary = [with_label(Text("We asked:"), asked), with_label(Text("You said:"), said)]
+    blocks: list[Block] = [
+        Heading(public_comments.DISPOSITION_TITLE),
+        Paragraph(join_lines(*summary, *((with_label(Text("We did:"), done),) if page_comments else ()))),
+    ]
+    first_column = 0 if poll.item_count else 1  # Without items, every row would start with the same question.
+    rows = tuple(
+        public_comments.make_disposition_row(comment)[first_column:] for comment in page_comments[:limit]
+    )
+    if rows and ctx.is_page:
+        blocks.append(
+            Table(
+                (Text("We asked"), Text("You said"), Text("We did"))[first_column:], rows, is_stackable=True
+            )
+        )
+    else:
+        blocks += (Paragraph(join_lines(*row)) for row in rows)
+    blocks += public_comments.render_hidden_counts(comments.list_hidden(tx, poll.id))
+    if len(page_comments) > limit:
+        blocks.append(
+            public_comments.render_disposition_link(ctx.group, poll, command.sheet + 1, is_page=ctx.is_page)
+        )
+    return Reply(tuple(blocks))

@@ -1,0 +1,91 @@
+"""Handlers for comments that arrive through a mailing list.
+
+The sender of an email can be forged. Such a comment is therefore marked as unconfirmed, and kept apart from
+the person's own comments, until they confirm it.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from bot.errors import CommandError
+from bot.framework.context import CommandContext
+from bot.i18n import Text
+from bot.models.interactions import Reply
+from commands.governance.objections import permissions
+from commands.governance.objections.commands import MAX_OBJECTION_LENGTH, ConfirmComment, ObjectionKind
+from commands.governance.objections.handlers import comments
+from commands.polls.api.voting import ListCommentReceived, guests
+from storage import audit
+from storage.account import delivery_log
+from storage.db import short_ids
+from storage.engine import outbox
+from storage.objections import objections
+from storage.objections.objections import ObjectionRow, ObjectionStatus
+from storage.session import UnitOfWork
+
+EMAILED_KIND: Final = "objection.mailed"
+_MAX_PARAGRAPHS: Final = 20
+"""Limit for appending to a comment, because every longer version stays in the audit log."""
+
+
+def add_emailed_comment(ctx: CommandContext[UnitOfWork], event: ListCommentReceived) -> None:
+    """Add an unconfirmed comment, or append to the sender's unanswered one if there is room.
+
+    Raises:
+        CommandError: The poll or the group does not accept the comment, or a quota is exhausted.
+    """
+    tx, poll, text = ctx.tx, event.poll, guests.disable_guest_links(ctx, event.text)
+    permissions.require_open_for_comments(ctx, poll)
+    guests.require_not_removed(ctx)
+    participant = guests.find_caller_participant(ctx)
+    earlier = objections.find_latest_unconfirmed(tx, poll.id, participant) if participant else None
+    combined = f"{earlier.text}\n{text}" if earlier and earlier.state == ObjectionStatus.OPEN else ""
+    facts = {"poll": poll.short_id, "kind": ObjectionKind.COMMENT.value}
+    if earlier and 0 < len(combined) <= MAX_OBJECTION_LENGTH and combined.count("\n") < _MAX_PARAGRAPHS:
+        seq = audit.log_event(ctx, EMAILED_KIND, earlier, facts, actor=participant, text=combined)
+        objections.update_text(tx, earlier.id, seq, "")
+    else:
+        # The sender is unverified, so their role must not raise the quota.
+        as_guest = replace(ctx, membership_or_none=None)
+        comments.require_comment_capacity(as_guest, poll, unconfirmed=True)
+        participant = guests.ensure_participant(ctx)
+        number = short_ids.allocate_number(tx, poll.group_id, "objection")
+        seq = audit.log_event(
+            ctx,
+            EMAILED_KIND,
+            audit.AuditSubject(poll.group_id, f"O-{number}"),
+            facts,
+            actor=participant,
+            text=text,
+        )
+        row = ObjectionRow(
+            key=ctx.generate_key(),
+            group_id=poll.group_id,
+            poll_id=poll.id,
+            number=number,
+            kind=ObjectionKind.COMMENT,
+            raised_by=participant,
+            raised_at=ctx.now,
+            text_seq=seq,
+            stakeholder="",
+            list_post=event.replies_to,
+            unconfirmed=True,
+            is_public_comment=poll.is_open_call,
+        )
+        tx.add(row)
+    outbox.refresh_cards(tx, "poll card", poll.key)
+    delivery_log.wake_participants(tx, poll.group_id, {poll.proposer}, ctx.now)
+
+
+def confirm_comment(ctx: CommandContext[UnitOfWork], command: ConfirmComment) -> Reply:
+    """Confirm that an emailed comment is the caller's, unless it has grown since they read it."""
+    comment = command.objection
+    permissions.require_can_confirm(ctx, comment)
+    if command.seen not in ("", str(comment.text_seq)):
+        raise CommandError(Text("More was added to it since. Please read it again."))
+    audit.log_event(ctx, "objection.confirmed", comment, actor=comment.raised_by)
+    objections.confirm_comment(ctx.tx, comment.id)
+    outbox.refresh_cards(ctx.tx, "poll card", comment.poll_key)
+    return Reply.from_text(Text("It is yours now: “{reason}”", reason=comment.text))

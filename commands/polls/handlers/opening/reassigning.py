@@ -1,0 +1,50 @@
+"""Reassigning a poll to a neutral facilitator, for example because its manager has an interest in it."""
+
+from __future__ import annotations
+
+from bot.errors import CommandError, invalid_argument, not_found
+from bot.framework.context import CommandContext
+from bot.i18n import Text
+from bot.models.interactions import Reply
+from bot.models.members import Role
+from commands.polls.commands import ReassignPoll
+from commands.polls.handlers.audit_log import log_poll_event
+from commands.polls.handlers.closing.determination import find_neutrality_conflict
+from commands.polls.permissions import require_can_reassign
+from commands.polls.views import conflicts
+from storage.account import delivery_log
+from storage.members import interests, memberships
+from storage.members.memberships import Member
+from storage.session import UnitOfWork
+
+
+def reassign_poll(ctx: CommandContext[UnitOfWork], command: ReassignPoll) -> Reply:
+    """Record that another facilitator manages a poll, and notify them."""
+    poll, tx = command.poll, ctx.tx
+    require_can_reassign(ctx, poll)
+    new_manager, number = _get_new_manager(ctx, command), ctx.membership.number
+    reassignments = interests.list_reassignments(tx, poll.id)
+    if reassignments and (reassignments[-1][0], reassignments[-1][2]) == (number, new_manager.number):
+        raise CommandError(Text("{name} looks after it already.", name=new_manager.name))
+    seq = log_poll_event(ctx, poll, "poll.handed", number, {"to": new_manager.number})
+    interests.add_reassignment(tx, poll.id, seq, number, new_manager.number)
+    delivery_log.wake_planner(tx, new_manager.person_id, ctx.now)
+    return Reply(conflicts.render_poll_reassigned(poll.question, new_manager.name))
+
+
+def _get_new_manager(ctx: CommandContext[UnitOfWork], command: ReassignPoll) -> Member:
+    """Return the facilitator that the command names, or raise `CommandError` unless they are neutral."""
+    person = command.who
+    membership = (
+        None if person.membership_id is None else memberships.find_member(ctx.tx, person.membership_id)
+    )
+    if membership is None:
+        raise not_found(Text("{name} is not a member of {group}.", name=person.name, group=ctx.group.name))
+    if membership.number == ctx.membership.number:
+        raise invalid_argument("who", Text("That is you. Name another facilitator."))
+    if not membership.is_active or membership.role.rank < Role.FACILITATOR.rank:
+        raise invalid_argument("who", Text("{name} is not a facilitator here.", name=membership.name))
+    if find_neutrality_conflict(ctx.tx, command.poll, membership.number) is not None:
+        text = Text("{name} is not neutral in this poll. Name another facilitator.", name=membership.name)
+        raise invalid_argument("who", text)
+    return membership

@@ -1,0 +1,51 @@
+"""Average scores of the items in a scored multipart poll, overall or by stakeholder group or region."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from fractions import Fraction
+
+from bot.frozen import frozen
+from commands.polls.rules.methods import ABSTAIN, VotingMethod
+from commands.polls.rules.scores import parse_scores
+
+SINGLE_OPTION = ("it",)
+"""The option list of a scored item. It has one placeholder, because the score applies to the item itself."""
+CONFLICT_OF_INTEREST = "interest"
+"""The input with which a voter declares an interest in an item instead of scoring it."""
+MAX_TOP_ITEMS = 3
+"""The number of top-scoring items that a result names."""
+MIN_ANONYMOUS_SCORES = 5
+"""The fewest scores whose average does not reveal an individual score."""
+
+
+@frozen
+class ScoreTotal:
+    """The sum of the points given to an item and the number of voters who scored it, excluding abstentions."""
+
+    points: int = 0
+    voters: int = 0
+
+    def __add__(self, other: ScoreTotal) -> ScoreTotal:
+        return ScoreTotal(self.points + other.points, self.voters + other.voters)
+
+    @property
+    def average(self) -> Fraction:
+        """The mean score, or 0 if nobody scored the item."""
+        return Fraction(self.points, self.voters) if self.voters else Fraction(0)
+
+    def __str__(self) -> str:
+        return f"{float(self.average):.1f}" if self.voters else "–"
+
+
+def make_score_total(choice: str, voters: int = 1) -> ScoreTotal:
+    """Return the score total of a number of voters who all cast the same stored choice."""
+    if choice == ABSTAIN:
+        return ScoreTotal()
+    return ScoreTotal(voters * parse_scores(VotingMethod.SCORE, choice).get("#1", 0), voters)
+
+
+def list_top_items(totals: Mapping[str, ScoreTotal]) -> list[str]:
+    """List the keys of the items with the highest average scores, best first, up to `MAX_TOP_ITEMS`."""
+    scored: Iterable[str] = (name for name in totals if totals[name].voters)
+    return sorted(scored, key=lambda name: -totals[name].average)[:MAX_TOP_ITEMS]

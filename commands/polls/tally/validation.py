@@ -1,0 +1,61 @@
+"""Limits, checks and line-numbered errors shared by the ballot file parsers."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from bot.errors import CommandError, invalid_argument
+from bot.i18n import Code, LazyText, Text
+
+MAX_FILE_OPTIONS: Final = 100
+MAX_BALLOT_WEIGHT: Final = 10**9
+_MAX_EXCERPT_LENGTH: Final = 40
+"""The most characters of a file that an error message quotes."""
+
+
+def make_line_error(line: int, message: LazyText) -> CommandError:
+    """Build an error that points to a one-based line number of the ballot file."""
+    return invalid_argument("file", Text("In line {line}: {fault}", line=Code(str(line)), fault=message))
+
+
+def truncate_excerpt(text: str) -> str:
+    """Shorten text from a ballot file so that an error message can quote it."""
+    return text if len(text) <= _MAX_EXCERPT_LENGTH else f"{text[:_MAX_EXCERPT_LENGTH]}…"
+
+
+def parse_bounded_int(text: str, line: int, *, min_value: int, max_value: int) -> int:
+    """Parse a decimal integer within an inclusive range.
+
+    Raises:
+        CommandError: The text is not such an integer. The message gives the line number.
+    """
+    if not (text.isascii() and text.isdigit()) or len(text) > 12 or not min_value <= int(text) <= max_value:
+        raise make_line_error(
+            line,
+            Text(
+                "{typed} should be a whole number from {least} to {most}.",
+                typed=truncate_excerpt(text),
+                least=min_value,
+                most=max_value,
+            ),
+        )
+    return int(text)
+
+
+def validate_option_count(option_count: int, line: int) -> None:
+    """Raise `CommandError` if a ballot file has more than `MAX_FILE_OPTIONS` options."""
+    if option_count > MAX_FILE_OPTIONS:
+        raise make_line_error(
+            line, Text("more than {most} options cannot be counted.", most=MAX_FILE_OPTIONS)
+        )
+
+
+def validate_option_names(names: list[tuple[str, int]]) -> None:
+    """Raise `CommandError` if an option name is blank or repeated. `names` holds (name, line number) pairs."""
+    seen: set[str] = set()
+    for name, line in names:
+        if not name.strip():
+            raise make_line_error(line, Text("an option needs a name."))
+        if name in seen:
+            raise make_line_error(line, Text("{name} is an option already.", name=truncate_excerpt(name)))
+        seen.add(name)

@@ -1,0 +1,60 @@
+"""Queries for binding polls, which are found by their purpose."""
+
+from datetime import datetime
+
+import sqlalchemy as sa
+from sqlmodel import col, select
+
+from storage.db.session import Session
+from storage.groups.tables import is_in_own_group, select_in_own_groups
+from storage.polls import ties
+from storage.polls.polls import POLL, PollBase, PollRow
+from storage.polls.states import PollStatus
+
+REQUEST_PURPOSE, AMENDMENT_PURPOSE = "request", "wording"
+"""The purposes that several open polls can have at once. Their subjects begin with the key of a request or an item."""
+
+INBOX_QUERY = select_in_own_groups(POLL, POLL.c.failed_at.is_not(None))
+"""The inbox query for binding polls that could not be carried out."""
+
+
+def list_open_by_purpose(session: Session, group_id: int, purpose: str) -> list[PollRow]:
+    """List a group's open polls with this purpose."""
+    query = select(PollRow).where(PollRow.group_id == group_id, PollRow.state == PollStatus.OPEN)
+    return list(session.exec(query.where(PollRow.purpose == purpose)))
+
+
+def find_conflicting_poll(session: Session, group_id: int, purpose: str, subject: str) -> PollRow | None:
+    """Return the open poll that rules out another one with this purpose and subject."""
+    for poll in list_open_by_purpose(session, group_id, purpose):
+        if (
+            purpose not in (REQUEST_PURPOSE, AMENDMENT_PURPOSE)
+            or poll.subject.split()[0] == subject.split(maxsplit=1)[0]
+        ):
+            return poll
+    return None
+
+
+def find_latest_by_subject(session: Session, purpose: str, subject: str) -> PollRow | None:
+    """Return the newest poll with this purpose and subject, in any state. Subjects are unique across groups."""
+    query = select(PollRow).where(PollRow.subject == subject, PollRow.purpose == purpose)
+    return session.exec(query.order_by(col(PollRow.id).desc()).limit(1)).first()
+
+
+# Built once, for the inbox.
+_FAILED_SINCE = (
+    select(PollRow)
+    .where(is_in_own_group(POLL, sa.bindparam("person_id")), col(PollRow.failed_at) > sa.bindparam("since"))
+    .order_by(col(PollRow.failed_at))
+)
+
+
+def list_failed_since(session: Session, person_id: int, since: datetime) -> list[PollRow]:
+    """List the binding polls in a person's groups that could not be carried out after `since`, oldest first."""
+    return list(session.exec(_FAILED_SINCE, params={"person_id": person_id, "since": since}))
+
+
+def has_unbroken_tie(session: Session, poll: PollBase) -> bool:
+    """Return whether a poll ended in a tie that has not been broken yet."""
+    tie = ties.find_tie(session, poll.id)
+    return tie is not None and not tie.drawn_order

@@ -1,0 +1,382 @@
+"""Operations on all items of a multipart poll.
+
+Each item is a poll with its own ballots. The multipart poll, its parent, has the schedule, the card and the
+voter roll, and one ballot for each person who has voted on any item.
+"""
+
+from collections.abc import Iterable
+from datetime import datetime
+from typing import Any, NamedTuple
+
+import sqlalchemy as sa
+from sqlmodel import col, func, select
+from sqlmodel.sql.expression import SelectOfScalar
+
+from storage.db.session import Session
+from storage.objections.objections import IS_UNRESOLVED, OBJECTION, OBJECTION_SUPPORTER, SUPPORTS
+from storage.polls.ballots import BALLOT, Ballot, is_withheld, select_counted
+from storage.polls.polls import POLL, POLL_CHANGE, PollBase, PollRow, make_poll_row
+from storage.polls.states import ExclusionReason, PollChangeKind, PollStatus
+from storage.polls.text_versions import contains_digest
+from storage.polls.voter_rolls import ROLL_ENTRY, RollEntryRow, is_participant, is_recused_from_item
+
+_PARENT = POLL.alias("parent")
+_ITEM_BALLOT = BALLOT.alias("item_ballot")
+_IS_COUNTED = contains_digest(POLL.c.text_versions, _ITEM_BALLOT.c.digest)
+
+
+def _select_ids(parent_id: int) -> SelectOfScalar[int]:
+    return select(PollRow.id).where(PollRow.parent_id == parent_id)
+
+
+def _is_active(parent_id: int) -> sa.ColumnElement[bool]:
+    """Build the condition for the items of a poll that have not ended."""
+    return (col(PollRow.parent_id) == parent_id) & col(PollRow.ended_at).is_(None)
+
+
+def list_item_rows(session: Session, parent_id: int) -> list[PollRow]:
+    """List all items in order, with their texts in the original language."""
+    return list(session.exec(select(PollRow).where(PollRow.parent_id == parent_id).order_by(col(PollRow.id))))
+
+
+def list_edited_items(session: Session, parent_id: int) -> list[PollRow]:
+    """List the items that have not ended and whose question was changed while they were open."""
+    query = select(PollRow).where(_is_active(parent_id), col(PollRow.edited_at).is_not(None))
+    return list(session.exec(query))
+
+
+def list_uncounted_items(session: Session, parent_id: int, limit: int) -> list[PollRow]:
+    """List the next items that have not ended and have no result."""
+    query = select(PollRow).where(_is_active(parent_id), PollRow.result == "")
+    return list(session.exec(query.order_by(col(PollRow.id)).limit(limit)))
+
+
+def list_item_results(session: Session, parent_id: int) -> list[tuple[str, str]]:
+    """List (item number, stored result) for the items that have not ended, in order."""
+    query = select(PollRow.item_number, PollRow.result).where(_is_active(parent_id)).order_by(col(PollRow.id))
+    return [(item_number, result) for item_number, result in session.exec(query).all()]
+
+
+# Life cycle
+
+
+class NewPollItem(NamedTuple):
+    """The texts of an item that is about to be stored."""
+
+    number: str
+    question: str
+    text: str
+
+
+def add_items(session: Session, parent: PollBase, items: Iterable[NewPollItem]) -> None:
+    """Store the items of a poll. They inherit its settings, and their keys begin with its key."""
+    for position, item in enumerate(items, 1):
+        row = make_poll_row(parent)
+        row.key, row.parent_id, row.item_count = f"{parent.key}.{position}", parent.id, 0
+        row.item_number, row.question, row.text = item
+        row.options = (item.question,) if parent.is_scored else ()
+        row.link = row.translations = ""
+        session.add(row)
+
+
+def sync_with_parent(session: Session, parent_id: int) -> None:
+    """Copy a poll's state, schedule, rules and roll sizes to its items that have not ended."""
+    inherited = {
+        name: sa.select(_PARENT.c[name]).where(_PARENT.c.id == parent_id).scalar_subquery()
+        for name in ("state", "roll_sizes", "rules", "reserved_votes", "binding", "opens_at", "closes_at")
+    }
+    session.exec(sa.update(PollRow).where(_is_active(parent_id)).values(inherited))
+
+
+def clear_interim_results(session: Session, parent_id: int) -> None:
+    """Discard the results counted so far for a poll that has not closed, and for its items."""
+    belongs = (col(PollRow.id) == parent_id) | (col(PollRow.parent_id) == parent_id)
+    has_interim_result = col(PollRow.ended_at).is_(None) & (col(PollRow.result) != "")
+    session.exec(sa.update(PollRow).where(belongs, has_interim_result).values(result=""))
+
+
+def end_items(session: Session, parent_id: int, state: PollStatus, now: datetime) -> None:
+    """End the items together with their poll. Items that were cancelled earlier stay cancelled."""
+    session.exec(sa.update(PollRow).where(_is_active(parent_id)).values(state=state, ended_at=now))
+
+
+def reopen_items(session: Session, parent_id: int, state: PollStatus) -> None:
+    """Reopen the items that were cancelled together with their poll, but not those cancelled individually."""
+    kinds = sa.select(POLL_CHANGE.c.kind).where(POLL_CHANGE.c.poll_id == POLL.c.id)
+    last_change = kinds.order_by(POLL_CHANGE.c.seq.desc()).limit(1).scalar_subquery()
+    reopened = col(PollRow.parent_id) == parent_id, last_change.is_distinct_from(PollChangeKind.WITHDRAWN)
+    session.exec(sa.update(PollRow).where(*reopened).values(state=state, ended_at=None))
+
+
+# Recusals from single items
+
+
+def recuse_from_item(session: Session, item_id: int, parent_id: int, membership_id: int, seq: int) -> None:
+    """Recuse a membership from one item. `seq` is the audit entry with the reason."""
+    entry = session.get_one(RollEntryRow, (parent_id, membership_id))
+    recusal = {"poll_id": item_id, "exclusion": ExclusionReason.RECUSED, "exclusion_seq": seq}
+    session.add(RollEntryRow.model_validate(entry, update=recusal))
+
+
+class ItemRecusalCount(NamedTuple):
+    """The number of a stakeholder group's voters who count for the parent poll but are recused from one item."""
+
+    poll_id: int
+    stakeholder: str
+    voters: int
+    available: int
+
+
+_RECUSAL = ROLL_ENTRY.alias("recusal")
+
+
+def count_item_recusals(session: Session, parent_id: int) -> list[ItemRecusalCount]:
+    """Count the recusals from each item that has not ended, by stakeholder group."""
+    available = func.count(sa.case((ROLL_ENTRY.c.available, 1)))
+    query = (
+        sa.select(_RECUSAL.c.poll_id, ROLL_ENTRY.c.stakeholder, func.count(), available)
+        .join_from(
+            _RECUSAL,
+            ROLL_ENTRY,
+            (ROLL_ENTRY.c.poll_id == parent_id) & (ROLL_ENTRY.c.membership_id == _RECUSAL.c.membership_id),
+        )
+        .where(_RECUSAL.c.poll_id.in_(select(PollRow.id).where(_is_active(parent_id))))
+        .where(
+            ROLL_ENTRY.c.exclusion.not_in(
+                [ExclusionReason.RECUSED, ExclusionReason.AWAY, ExclusionReason.GONE]
+            )
+        )
+        .group_by(_RECUSAL.c.poll_id, ROLL_ENTRY.c.stakeholder)
+    )
+    return [ItemRecusalCount(*row) for row in session.exec(query).all()]
+
+
+def move_item_recusals(
+    session: Session, parent_id: int, old_membership_id: int, new_membership_id: int, number: int
+) -> None:
+    """Move a person's recusals from items to their other membership, whose participant number is `number`."""
+    own = (
+        col(RollEntryRow.poll_id).in_(_select_ids(parent_id)),
+        col(RollEntryRow.membership_id) == old_membership_id,
+    )
+    query = sa.update(RollEntryRow).where(
+        *own, ~is_recused_from_item(ROLL_ENTRY.c.poll_id, new_membership_id)
+    )
+    session.exec(query.values(membership_id=new_membership_id, number=number))
+
+
+def _is_ballot_of(parent_id: int, membership_id: int) -> sa.ColumnElement[bool]:
+    """Build the condition for a membership's ballots on the items of a poll."""
+    return col(Ballot.poll_id).in_(_select_ids(parent_id)) & (col(Ballot.membership_id) == membership_id)
+
+
+def delete_recused_ballots(session: Session, parent_id: int, membership_id: int) -> None:
+    """Delete a membership's ballots on the items from which it is recused."""
+    is_recused = is_recused_from_item(BALLOT.c.poll_id, membership_id)
+    session.exec(sa.delete(Ballot).where(_is_ballot_of(parent_id, membership_id), is_recused))
+
+
+def remove_voter(session: Session, parent_id: int, membership_id: int) -> None:
+    """Delete a membership's recusals and ballots on all items, because it has left the roll."""
+    own = (
+        col(RollEntryRow.poll_id).in_(_select_ids(parent_id)),
+        col(RollEntryRow.membership_id) == membership_id,
+    )
+    session.exec(sa.delete(RollEntryRow).where(*own))
+    session.exec(sa.delete(Ballot).where(_is_ballot_of(parent_id, membership_id)))
+
+
+# Ballots
+
+
+class ItemVote(NamedTuple):
+    """A person's vote on one item."""
+
+    poll_id: int
+    item_number: str
+    text_versions: str
+    choice: str | None
+    """None if they have no ballot that counts."""
+    has_ballot: bool
+    """True even if the ballot was cast on an earlier text."""
+    is_bulk: bool
+    """Whether it was cast for all items at once, so that the next such vote replaces it."""
+    has_objection: bool
+    """Whether they raised or support an open objection to the item."""
+
+    def needs_vote(self, *, silence_assents: bool) -> bool:
+        """Return whether the item still needs their vote. With `silence_assents`, silence counts as agreement."""
+        return self.choice is None and not self.has_objection and (self.has_ballot or not silence_assents)
+
+
+class RegionalCount(NamedTuple):
+    """The number of voters from a region who made the same choice on an item."""
+
+    item_number: str
+    region: str
+    choice: str
+    voters: int
+
+
+def _select_votable(
+    parent_id: int, membership_id: int | sa.ColumnElement[int], *columns: sa.ColumnElement[Any]
+) -> sa.Select[*tuple[Any, ...]]:
+    """Select from the items on which a membership can vote, joined with its ballots."""
+    own = (_ITEM_BALLOT.c.poll_id == POLL.c.id) & (_ITEM_BALLOT.c.membership_id == membership_id)
+    query = sa.select(*columns).select_from(POLL.outerjoin(_ITEM_BALLOT, own))
+    return query.where(
+        POLL.c.parent_id == parent_id,
+        POLL.c.ended_at.is_(None),
+        ~is_recused_from_item(POLL.c.id, membership_id),
+    )
+
+
+def list_item_votes(session: Session, parent_id: int, membership_id: int, number: int) -> list[ItemVote]:
+    """List a membership's vote on each item on which it can vote, in order. `number` is its participant number."""
+    salt = sa.select(BALLOT.c.choice_salt).where(
+        BALLOT.c.poll_id == parent_id, BALLOT.c.membership_id == membership_id
+    )
+    supports = (
+        sa.exists()
+        .where(SUPPORTS, OBJECTION_SUPPORTER.c.participant == number)
+        .correlate_except(OBJECTION_SUPPORTER)
+    )
+    objects = sa.exists().where(
+        OBJECTION.c.poll_id == POLL.c.id, IS_UNRESOLVED, (OBJECTION.c.raised_by == number) | supports
+    )
+    columns = (
+        POLL.c.id,
+        POLL.c.item_number,
+        POLL.c.text_versions,
+        sa.case((_IS_COUNTED, sa.case((is_withheld(_ITEM_BALLOT), ""), else_=_ITEM_BALLOT.c.choice))),
+        _ITEM_BALLOT.c.choice.is_not(None),
+        func.coalesce(salt.scalar_subquery() == _ITEM_BALLOT.c.choice_salt, sa.false()),
+        objects.correlate_except(OBJECTION),
+    )
+    query = _select_votable(parent_id, membership_id, *columns).order_by(POLL.c.id)
+    return [ItemVote(*row) for row in session.exec(query).all()]
+
+
+def find_differing_item(session: Session, parent_id: int, number: int) -> int | None:
+    """Return the id of any item on which a participant's vote is missing or differs from that on the parent poll."""
+    on_parent = (BALLOT.c.poll_id == parent_id) & (BALLOT.c.membership_id == ROLL_ENTRY.c.membership_id)
+    is_same = sa.exists().where(
+        _ITEM_BALLOT.c.poll_id == POLL.c.id,
+        _ITEM_BALLOT.c.membership_id == BALLOT.c.membership_id,
+        _ITEM_BALLOT.c.choice == BALLOT.c.choice,
+        _IS_COUNTED,
+        ~is_withheld(_ITEM_BALLOT),
+    )
+    query = (
+        sa.select(POLL.c.id)
+        .select_from(ROLL_ENTRY.join(BALLOT, on_parent).join(POLL, POLL.c.parent_id == parent_id))
+        .where(ROLL_ENTRY.c.poll_id == parent_id, is_participant(parent_id, number))
+        .where(POLL.c.state != PollStatus.WITHDRAWN, ~is_same.correlate_except(_ITEM_BALLOT))
+    )
+    return session.scalars(query.limit(1)).first()
+
+
+def count_item_turnout(session: Session, parent_id: int) -> dict[str, int]:
+    """Count by stakeholder group the voters whose ballot counts on any item."""
+    own = _ITEM_BALLOT.c.poll_id == POLL.c.id, _ITEM_BALLOT.c.membership_id == BALLOT.c.membership_id
+    state = sa.select(_PARENT.c.state).where(_PARENT.c.id == parent_id).scalar_subquery()
+    on_any = sa.exists().where(POLL.c.parent_id == parent_id, POLL.c.state == state, *own, _IS_COUNTED)
+    query = (
+        select_counted(parent_id, ROLL_ENTRY.c.stakeholder, func.count())
+        .where(on_any)
+        .group_by(ROLL_ENTRY.c.stakeholder)
+    )
+    return dict(session.exec(query).all())
+
+
+def count_votes_by_region(session: Session, parent_id: int) -> list[RegionalCount]:
+    """Count the ballots by item, region and choice."""
+    columns = POLL.c.item_number, ROLL_ENTRY.c.region, _ITEM_BALLOT.c.choice
+    query = (
+        sa.select(*columns, func.count())
+        .join_from(POLL, _ITEM_BALLOT, _ITEM_BALLOT.c.poll_id == POLL.c.id)
+        .join(
+            ROLL_ENTRY,
+            (ROLL_ENTRY.c.poll_id == parent_id)
+            & (ROLL_ENTRY.c.membership_id == _ITEM_BALLOT.c.membership_id),
+        )
+        .where(POLL.c.parent_id == parent_id, _IS_COUNTED)
+        .group_by(*columns)
+    )
+    return [RegionalCount(*row) for row in session.exec(query).all()]
+
+
+def delete_voter_ballots(session: Session, parent_id: int, membership_id: int, kept_choice: str) -> None:
+    """Delete a membership's ballots on all items, except those with the choice `kept_choice`."""
+    session.exec(
+        sa.delete(Ballot).where(_is_ballot_of(parent_id, membership_id), col(Ballot.choice) != kept_choice)
+    )
+
+
+def delete_item_ballots(session: Session, parent_id: int) -> None:
+    """Delete all ballots on all items."""
+    # Through the table: `delete(BallotRow)` would fetch the key of every deleted ballot.
+    session.exec(sa.delete(BALLOT).where(BALLOT.c.poll_id.in_(_select_ids(parent_id))))
+
+
+def move_votes(
+    session: Session, parent_id: int, old_membership_id: int, new_membership_id: int, entered_by: int
+) -> None:
+    """Move a membership's ballots to another membership, on the items where that membership can vote and has not."""
+    has_voted = sa.exists().where(
+        _ITEM_BALLOT.c.poll_id == BALLOT.c.poll_id, _ITEM_BALLOT.c.membership_id == new_membership_id
+    )
+    query = sa.update(Ballot).where(
+        _is_ballot_of(parent_id, old_membership_id),
+        ~has_voted,
+        ~is_recused_from_item(BALLOT.c.poll_id, new_membership_id),
+    )
+    session.exec(query.values(membership_id=new_membership_id, entered_by=entered_by))
+
+
+# Voters who have not voted on every item
+
+
+def set_ballot_progress(
+    session: Session, parent_id: int, membership_id: int, unfinished: bool, changed_seq: int
+) -> None:
+    """Set `unfinished` and `changed_seq` on a membership's ballot on the parent poll, without reading it first."""
+    own = col(Ballot.poll_id) == parent_id, col(Ballot.membership_id) == membership_id
+    session.exec(sa.update(Ballot).where(*own).values(unfinished=unfinished, changed_seq=changed_seq))
+
+
+def _select_pending(parent_id: int, *, silence_assents: bool) -> sa.Select[*tuple[Any, ...]]:
+    """Select the items that need a vote from the membership of the enclosing statement's ballot.
+
+    With `silence_assents`, silence counts as agreement, so only a ballot on an earlier text needs a new vote.
+    """
+    has_ballot = _ITEM_BALLOT.c.digest.is_not(None)
+    needs_vote = has_ballot & ~_IS_COUNTED if silence_assents else ~has_ballot | ~_IS_COUNTED
+    return _select_votable(parent_id, BALLOT.c.membership_id, POLL.c.id).where(needs_vote).correlate(BALLOT)
+
+
+def mark_voters_unfinished(session: Session, parent_id: int, item_id: int) -> None:
+    """Mark the voters as unfinished who have no ballot on the current text of an item."""
+    needs_vote = _select_pending(parent_id, silence_assents=False).where(POLL.c.id == item_id).exists()
+    session.exec(sa.update(BALLOT).where(BALLOT.c.poll_id == parent_id, needs_vote).values(unfinished=True))
+
+
+def mark_voters_finished(
+    session: Session, parent_id: int, silence_assents: bool, first_id: int, last_id: int
+) -> None:
+    """Mark the voters in an inclusive range of membership ids as finished if no item needs their vote."""
+    query = sa.update(BALLOT).where(
+        BALLOT.c.poll_id == parent_id,
+        BALLOT.c.membership_id.between(first_id, last_id),
+        BALLOT.c.unfinished,
+        ~_select_pending(parent_id, silence_assents=silence_assents).exists(),
+    )
+    session.exec(query.values(unfinished=False))
+
+
+def list_unfinished_voters(session: Session, parent_id: int, after_id: int, limit: int) -> list[int]:
+    """List the next membership ids after `after_id` whose ballots are marked as unfinished."""
+    query = select(Ballot.membership_id).where(
+        Ballot.poll_id == parent_id, Ballot.membership_id > after_id, Ballot.unfinished
+    )
+    return list(session.exec(query.order_by(col(Ballot.membership_id)).limit(limit)))

@@ -1,0 +1,114 @@
+"""Tests that direct messages need consent, and that unreachable members are mentioned in the channel."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import Any
+
+from storage.account import delivery_log
+from storage.session import UnitOfWork
+from tests.adapters.discord import payloads
+from tests.adapters.discord.fake_server import InjectedFault
+from tests.adapters.discord.harness import DiscordHarness
+from tests.adapters.discord.users import DiscordUser, get_text
+
+PENDING_NOTICE = "something waits for you."
+
+
+async def set_up_consent_prompt(discord_bot: DiscordHarness) -> tuple[DiscordUser, dict[str, Any]]:
+    """Assign Ben an action item and let him vote. Return him and the response that asks for his consent."""
+    ana, ben = discord_bot.add_user("ana", administrator=True), discord_bot.add_user("ben")
+    await ana.run_command("group create", name="Tea")
+    await ben.run_command("join", stakeholder="government")
+    await ana.run_command("poll", question="Send it?")
+    await ana.run_command("action", text="Book the room", who=f"<@{ben.user_id}>", due="tomorrow")
+    voted = await ben.run_command("vote", poll="P-1", choice="yes")
+    assert "Do you want one message a day, at 9:00 in UTC, when something waits for you?" in voted.text
+    again = await ben.run_command("vote", poll="P-1", choice="no")
+    assert "Do you want" not in again.text
+    return ben, voted.data
+
+
+async def queue_urgent_notification(discord_bot: DiscordHarness, ben: DiscordUser) -> None:
+    """Give Ben an urgent notification and run the pending deliveries."""
+    assert discord_bot.app is not None
+    ana = discord_bot.add_user("ana", administrator=True)
+    await ana.run_command("action", text="Order the tea", who=f"<@{ben.user_id}>", due="tomorrow")
+
+    def schedule_notification(tx: UnitOfWork) -> None:
+        person = tx.list_matching_people(1, "Ben", None)[0].person_id
+        assert person is not None
+        delivery_log.wake_planner(tx, person, discord_bot.clock.now(), urgent=True)
+
+    await discord_bot.app.store.write(schedule_notification)
+    await discord_bot.run_pending()
+
+
+async def advance_two_minutes(discord_bot: DiscordHarness) -> None:
+    discord_bot.clock.advance_to(discord_bot.clock.now() + timedelta(minutes=2))
+    await discord_bot.run_pending()
+
+
+def has_message(discord_bot: DiscordHarness, channel: str, text: str) -> bool:
+    return any(
+        message["channel_id"] == channel and text in get_text(message)
+        for message in discord_bot.server.messages.values()
+    )
+
+
+async def test_member_without_consent_is_mentioned_in_channel(discord_bot: DiscordHarness) -> None:
+    ben, _ = await set_up_consent_prompt(discord_bot)
+    await queue_urgent_notification(discord_bot, ben)
+    await advance_two_minutes(discord_bot)
+    await discord_bot.server.wait_until(
+        lambda: has_message(discord_bot, payloads.CHANNEL_ID, f"<@{ben.user_id}>, {PENDING_NOTICE}")
+    )
+    assert ben.user_id not in discord_bot.server.dm_channels
+
+
+async def test_member_with_consent_gets_direct_message(discord_bot: DiscordHarness) -> None:
+    ben, asked = await set_up_consent_prompt(discord_bot)
+    assert "once a day, 9:00." in (await ben.click("Yes, message me", asked)).text
+    await queue_urgent_notification(discord_bot, ben)
+    await discord_bot.server.wait_until(
+        lambda: has_message(discord_bot, discord_bot.server.dm_channels.get(ben.user_id, ""), "Order the tea")
+    )
+    await discord_bot.stop()
+    await discord_bot.start()
+    await queue_urgent_notification(discord_bot, ben)
+    await discord_bot.server.wait_until(
+        lambda: any(
+            get_text(message).count("Order the tea") == 2 for message in discord_bot.server.messages.values()
+        )
+    )
+    opened = [request for request in discord_bot.server.requests if request.path == "/users/@me/channels"]
+    assert len(opened) == 1, "the DM channel id is stored"
+
+
+async def test_member_with_closed_dms_is_mentioned_in_channel(discord_bot: DiscordHarness) -> None:
+    ben, asked = await set_up_consent_prompt(discord_bot)
+    await ben.click("Yes, message me", asked)
+    private = discord_bot.server.dm_channels.setdefault(ben.user_id, payloads.make_snowflake())
+    body = {"message": "Cannot send messages to this user", "code": 50007}
+    discord_bot.server.faults.append(InjectedFault(f"/channels/{private}/messages", 403, body=body))
+    await queue_urgent_notification(discord_bot, ben)
+    await discord_bot.server.wait_until(lambda: not discord_bot.server.faults)
+    assert "I cannot message you." in (await ben.run_command("inbox")).text
+    await advance_two_minutes(discord_bot)
+    await discord_bot.server.wait_until(lambda: has_message(discord_bot, payloads.CHANNEL_ID, PENDING_NOTICE))
+
+
+async def test_no_mutual_guild_error_does_not_affect_membership(discord_bot: DiscordHarness) -> None:
+    """The bot, rather than the member, may have been removed from the guild."""
+    ben, asked = await set_up_consent_prompt(discord_bot)
+    await ben.click("Yes, message me", asked)
+    await discord_bot.add_user("ana").run_command("poll", question="Meet again?")
+    await discord_bot.wait_for_message("0 of 2 voted")
+    private = discord_bot.server.dm_channels.setdefault(ben.user_id, payloads.make_snowflake())
+    body = {"message": "Cannot send messages to this user due to having no mutual guilds", "code": 50278}
+    discord_bot.server.faults.append(InjectedFault(f"/channels/{private}/messages", 403, body=body))
+    await queue_urgent_notification(discord_bot, ben)
+    await discord_bot.server.wait_until(lambda: not discord_bot.server.faults)
+    await discord_bot.run_pending()
+    assert "Meet again?" in (await ben.run_command("poll list", private=True)).text
+    assert "I cannot message you." not in (await ben.run_command("inbox", private=True)).text

@@ -1,0 +1,173 @@
+"""Tests of command mentions, pasted command lines and the resolution of mentions to names."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from adapters.discord.command_mentions import CommandMentions
+from adapters.discord.directory import DiscordDirectory
+from adapters.discord.dispatch import _unquote
+from adapters.discord.markup import DiscordMarkup, NotificationMarkup
+from bot.addresses import AccountRef, ChannelRef
+from bot.framework.buttons import map_slash_names
+from bot.i18n import Code, Text
+from bot.models.interactions import Request, RequestSource, UserLocale
+from bot.rendering.formatter import format_text
+from tests.adapters.discord import payloads
+from tests.adapters.discord.harness import DiscordHarness
+from tests.adapters.discord.test_manifest import MANIFEST
+from tests.support.parsing import SIGNATURES
+
+SIGNATURES_BY_NAME = {**map_slash_names(SIGNATURES.values()), **SIGNATURES}
+
+
+def make_command_mentions(*, synced: bool = True) -> CommandMentions:
+    mentions = CommandMentions(SIGNATURES_BY_NAME)
+    if synced:
+        mentions.store_ids([{"id": f"7{len(name)}", "name": name, "type": 1} for name in MANIFEST.paths])
+    return mentions
+
+
+@pytest.mark.parametrize(
+    ("code", "expected"),
+    [
+        ("/me", "</inbox:75>"),
+        ("/vote P-1 yes", "</vote:74> `poll:P-1 choice:yes`"),
+        ('/poll vote P-1 yes reason:"It is time."', "</vote:74> `poll:P-1 choice:yes reason:It is time.`"),
+        ('/poll "Lunch?"', "</poll:74> `question:Lunch?`"),
+        ("/join government", "</join:74> `stakeholder:government`"),
+        ("/join government role:observer", "</wg:72> `line:join government role:observer`"),
+        ('/poll close "P-1"', '</wg:72> `line:poll close "P-1"`'),
+        ("/poll show POLL", "</wg:72> `line:poll show POLL`"),
+        ('group:"Tea party"', "`group:Tea party`"),
+        ("/poll shwo P-1", "`/poll shwo P-1`"),
+        ("/tea", "`/tea`"),
+        ("P-1", "`P-1`"),
+        ("closes:", "`closes:`"),
+    ],
+)
+def test_command_is_formatted_as_mention_with_named_options(code: str, expected: str) -> None:
+    """A command without a slash command of its own is written after `/wg`."""
+    assert DiscordMarkup(make_command_mentions()).render_code(code, UserLocale()) == expected
+
+
+def test_command_is_plain_text_where_mention_is_unavailable() -> None:
+    assert (
+        DiscordMarkup(make_command_mentions(synced=False)).render_code("/vote P-1", UserLocale())
+        == "`/vote poll:P-1`"
+    )
+    assert (
+        NotificationMarkup(make_command_mentions()).render_code("/vote P-1", UserLocale()) == "/vote poll:P-1"
+    )
+
+
+@pytest.mark.parametrize(
+    ("raw", "expected"),
+    [
+        ('"Shall we meet?"', "Shall we meet?"),
+        ("“Shall we meet?”", "Shall we meet?"),
+        ("« On y va ? »", " On y va ? "),
+        ('"Red" "Blue"', '"Red" "Blue"'),
+        ('"Tea" or coffee?', '"Tea" or coffee?'),
+        ('5" or 6"?', '5" or 6"?'),
+        ('"Tea', '"Tea'),
+        ('when:"friday"', 'when:"friday"'),
+        ("", ""),
+    ],
+)
+def test_enclosing_quotes_are_stripped(raw: str, expected: str) -> None:
+    assert _unquote(raw) == expected
+
+
+RESOLVED: Any = {
+    "users": {
+        "4002": {"id": "4002", "username": "ben", "global_name": "Ben Okri"},
+        "4003": {"id": "4003", "username": "ben2", "global_name": "Ben Okri", "bot": True},
+    },
+    "members": {"4002": {"nick": None}},
+    "channels": {"5": {"name": "tea"}},
+    "roles": {"6": {"name": "youth"}},
+}
+
+
+async def resolve_text(text: str, resolved: Any = RESOLVED) -> Request:
+    ana = AccountRef("discord", "", "4001")
+    request = Request(
+        "1", ana, ChannelRef("discord", "1", "2"), RequestSource.SLASH, arguments={"text": text}
+    )
+    return await DiscordDirectory().resolve_mentions(request, resolved)
+
+
+@pytest.mark.parametrize(
+    ("raw", "expected"),
+    [
+        ("Ask <@4002>, <@!4002>!", "Ask @Ben-Okri, @Ben-Okri!"),
+        ("<@4002> or <@4003>?", "@Ben-Okri or @Ben-Okri-2?"),
+        ("In <#5>, with <@&6> <a:party:77><:tea_pot:78>", "In #tea, with @youth :party::tea_pot:"),
+        ("Try </poll open:99>", "Try /poll open"),
+        ("<@9>, <#9>, <@&9>", "@9-2, #9, @9"),
+        ("At <t:1796396400:F> or <t:1796396400>", "At 2026-12-04 15:00 UTC or 2026-12-04 15:00 UTC"),
+        ("1 < 2 <b> <@everyone>", "1 < 2 <b> <@everyone>"),
+    ],
+)
+async def test_mentions_are_replaced_with_names(raw: str, expected: str) -> None:
+    assert (await resolve_text(raw)).arguments == {"text": expected}
+
+
+async def test_mentioned_users_and_roles_are_recorded() -> None:
+    info = (await resolve_text("<@4002> <@4003> <@&6>")).platform_info
+    ben, robot = AccountRef("discord", "", "4002"), AccountRef("discord", "", "4003")
+    assert info.mentions == {"@Ben-Okri": ben, "@Ben-Okri-2": robot}
+    assert info.names == {ben: "Ben Okri", robot: "Ben Okri"}
+    assert info.bots == {robot}
+    assert list(info.user_groups) == ["@youth"]
+
+
+@pytest.mark.parametrize("resolved", [None, [], {"users": None}, {"users": {"4002": 1}, "members": []}])
+async def test_unresolved_mention_falls_back_to_id(resolved: Any) -> None:
+    assert (await resolve_text("Ask <@4002>", resolved)).arguments == {"text": "Ask @4002"}
+
+
+async def test_poll_question_is_posted_with_resolved_names(discord_bot: DiscordHarness) -> None:
+    ana, ben = discord_bot.add_user("ana", administrator=True), discord_bot.add_user("ben")
+    discord_bot.server.channels.append({"id": "42", "type": 0, "name": "kitchen"})
+    await ana.run_command("group create", name="Tea")
+    await ana.run_command("join", stakeholder="government")
+    await ana.run_command("poll", question=f'"Shall <@{ben.user_id}> make <:matcha:77> in <#42>?"')
+    shown = await ana.run_command("poll show", poll="P-1")
+    assert r"Shall \@Ben make :matcha: in \#kitchen?" in shown.text
+    unknown = await ana.run_command("wg", line='pol "Tea?"')
+    command_id = next(command["id"] for command in discord_bot.server.commands if command["name"] == "poll")
+    assert f":{command_id}>" in unknown.text
+    posted = [
+        request.body
+        for request in discord_bot.server.requests
+        if request.path.endswith(f"{payloads.CHANNEL_ID}/messages")
+    ]
+    assert not any(body["allowed_mentions"]["users"] for body in posted)
+
+
+async def test_command_line_pasted_into_one_option_is_split(discord_bot: DiscordHarness) -> None:
+    ana = discord_bot.add_user("ana", administrator=True)
+    await ana.run_command("group create", name="Tea")
+    await ana.run_command("join", stakeholder="government")
+    posted = await ana.run_command("poll", question='"Where do we meet?" Nairobi, Geneva closes:tomorrow')
+    assert "**Posted:** Where do we meet?" in posted.text
+    assert "Answers: Nairobi and Geneva." in posted.text
+    assert "You voted **Nairobi**" in (await ana.run_command("vote", poll="P-1 nairobi")).text
+    assert (
+        "“It is near”"
+        in (await ana.run_command("vote", poll="P-1", choice='nairobi reason:"It is near"')).text
+    )
+    posted = await ana.run_command("poll", question='"Tea" for all?', closes='closes:"tomorrow"')
+    assert '**Posted:** "Tea" for all?' in posted.text
+    copied = await ana.run_command("wg", line="</vote:74> `poll:P-2 choice:yes`")
+    assert "You voted **yes**" in copied.text
+
+
+def test_option_names_are_translated_but_values_are_not() -> None:
+    line = Text("{line}", line=Code('/action "Say due:friday" due:friday'))
+    formatted = format_text(line, UserLocale("fr"), NotificationMarkup(make_command_mentions()))
+    assert formatted == "/action texte:Say due:friday échéance:friday"

@@ -1,0 +1,43 @@
+"""Tests that request validation rejects each recorded violation of Discord's limits."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from tests.adapters.discord import request_schemas
+from tests.adapters.discord.contract import CONTRACT_DIR, needs_contract
+from tests.adapters.discord.test_manifest import MANIFEST
+from tests.support.table_cases import parametrize_rows
+
+_FILE = CONTRACT_DIR / "recorded" / "limit-cases.json"
+_CASES = json.loads(_FILE.read_text(encoding="utf-8")) if _FILE.exists() else []
+_SUPPORTED_VALID_CASES = ("good cmd", "good modal")
+"""The valid cases of a kind that the bot sends. The recorded messages use other formats."""
+
+
+@needs_contract
+@parametrize_rows("case", _CASES)
+def test_recorded_limit_case_is_classified_correctly(case: dict[str, Any]) -> None:
+    errors = request_schemas.validate_request(case["method"], case["path"], case["body"])
+    if not case["valid"]:
+        assert errors
+    elif case["name"] in _SUPPORTED_VALID_CASES:
+        assert errors == []
+
+
+def test_command_manifest_is_valid() -> None:
+    assert request_schemas.validate_commands(list(MANIFEST.payload)) == []
+
+
+def test_card_with_button_is_valid() -> None:
+    text = {"type": 10, "content": "x"}
+    button = {"type": 2, "style": 1, "label": "x", "custom_id": "c"}
+    mentions: dict[str, Any] = {"parse": []}
+    container = {"type": 17, "components": [text, {"type": 1, "components": [button]}]}
+    assert (
+        request_schemas.validate_message(
+            {"flags": 1 << 15, "components": [container], "allowed_mentions": mentions}
+        )
+        == []
+    )

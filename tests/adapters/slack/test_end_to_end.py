@@ -1,0 +1,136 @@
+"""End-to-end tests of the bot process against the fake Slack server, over both transports."""
+
+from __future__ import annotations
+
+import asyncio
+import signal
+from contextlib import suppress
+
+import pytest
+from aiohttp import ClientError, ClientSession
+
+from tests.adapters.slack.conftest import BotProcess
+from tests.adapters.slack.fake_server import TIMEOUT_SECONDS, FakeMessage, FakeSlack
+from tests.adapters.slack.users import (
+    CHANNEL,
+    SIGNING_SECRET,
+    Deliver,
+    SlackUser,
+    add_slack_user,
+    make_http_transport,
+    make_socket_transport,
+)
+
+
+@pytest.fixture(params=["socket", "http"])
+async def deliver(request: pytest.FixtureRequest, slack: FakeSlack, bot: BotProcess) -> Deliver:
+    """Start the bot and return a transport to it, once for Socket Mode and once for HTTP."""
+    if request.param == "socket":
+        await bot.start()
+        await bot.wait_until_connected()
+        return make_socket_transport(slack)
+    await bot.start(SLACK_SIGNING_SECRET=SIGNING_SECRET)
+    await wait_for_http(bot)
+    return make_http_transport(f"{bot.url}/slack/events")
+
+
+async def restart_bot(slack: FakeSlack, bot: BotProcess) -> None:
+    """Start the bot again with the transport that it used before."""
+    await bot.start(**({"SLACK_SIGNING_SECRET": SIGNING_SECRET} if not slack.issued_socket_urls else {}))
+    await (bot.wait_until_connected() if slack.issued_socket_urls else wait_for_http(bot))
+
+
+async def wait_for_http(bot: BotProcess) -> None:
+    """Wait until the bot serves its Slack request URL."""
+    try:
+        async with asyncio.timeout(TIMEOUT_SECONDS), ClientSession() as session:
+            while bot.is_alive:
+                with suppress(ClientError):
+                    async with session.post(f"{bot.url}/slack/events") as response:
+                        if response.status == 401:
+                            return
+                await asyncio.sleep(0.05)
+    except TimeoutError:
+        pass
+    raise AssertionError(f"never ready: {bot.read_log()}")
+
+
+def list_posts(slack: FakeSlack, text: str, channel: str = CHANNEL) -> list[FakeMessage]:
+    """List the public messages that contain `text`.
+
+    The pinned card repeats other messages, so it matches only by its own title.
+    """
+    posts = (
+        message
+        for message in slack.messages
+        if message.channel == channel and not message.visible_to and text in message.block_text
+    )
+    return [
+        message
+        for message in posts
+        if "decides here" in text or not message.text.endswith(("decides here.", " late."))
+    ]
+
+
+async def wait_for_card(slack: FakeSlack, text: str) -> FakeMessage:
+    posts: list[FakeMessage] = await slack.wait_until(lambda: list_posts(slack, text), f"a card with {text}")
+    return posts[-1]
+
+
+async def create_group(ana: SlackUser, ben: SlackUser) -> None:
+    await ana.run_command('group create "Tea"')
+    await ana.run_command("member join government")
+    reply = await ana.run_command(f"member add <@{ben.id}|ben> civil society")
+    assert "Ben" in reply.text
+
+
+async def test_group_lifecycle_survives_a_crash(slack: FakeSlack, bot: BotProcess, deliver: Deliver) -> None:
+    ana, ben = (add_slack_user(slack, deliver, name) for name in ("ana", "ben"))
+    await create_group(ana, ben)
+    view = await ana.open_modal("poll open")
+    assert "Posted:" in (await ana.submit_modal(view, {"question": "Green <tea> & cake?"})).text
+    poll_card = await wait_for_card(slack, "Green")
+    assert poll_card.text.startswith("Green &lt;tea&gt; &amp; cake? Vote by ")
+    # Two users vote concurrently.
+    replies = await asyncio.gather(ana.click_button("Yes", poll_card), ben.click_button("Yes", poll_card))
+    assert all("You voted yes." in message.text for message in replies)
+    await slack.wait_until(lambda: "2 of 2 voted" in poll_card.block_text, "both votes on the card")
+    assert len(list_posts(slack, "Green")) == 1
+    details = await ben.run_command("poll show P-1")
+    assert details.visible_to == ben.id
+    # An objection requires a reason.
+    await ana.run_command('poll open "Adopt it?" method:consent closes:"in 3 days"')
+    consent_card = await wait_for_card(slack, "Adopt it?")
+    modal = await ben.click_for_modal("Object", consent_card)
+    assert "Objection posted:" in (await ben.submit_modal(modal, {"text": "Too *soon*."})).text
+    await slack.wait_until(lambda: "objects" in consent_card.block_text, "the objection on the card")
+    # The bot crashes and restarts.
+    await bot.stop(signal.SIGKILL)
+    await restart_bot(slack, bot)
+    objection = await ana.run_command("objection show O-1")
+    assert "soon" in objection.block_text
+    # A button from before the restart still works.
+    changed = await ben.click_button("No", poll_card)
+    assert "you now vote no" in changed.text
+    # The export contains the stored text, without word joiners.
+    exported = await ben.run_command("privacy export")
+    assert '`{"name": "Ben", "heard_locale": "en-GB", "created_at": "20' in exported.block_text
+    # Erasing a member also removes them from posted cards.
+    confirmation = await ben.click_button("Erase my data", await ben.run_command("privacy"))
+    done = await ben.click_button("Erase my data", confirmation)
+    assert "Nothing here leads to you now" in done.text
+    await slack.wait_until(lambda: "participant 2" in consent_card.block_text, "the number on the card")
+    assert "Ben" not in consent_card.block_text
+    assert "soon" not in consent_card.block_text
+    assert await bot.stop() == 128 + signal.SIGTERM
+
+
+async def test_replies_are_ephemeral(slack: FakeSlack, bot: BotProcess, deliver: Deliver) -> None:
+    ana, ben = (add_slack_user(slack, deliver, name) for name in ("ana", "ben"))
+    await create_group(ana, ben)
+    await ana.run_command("help")
+    # Slash commands do not work in threads, but mentions do.
+    reply = await ben.mention_bot("help", thread="1796115600.000042")
+    assert (reply.visible_to, reply.thread) == (ben.id, "1796115600.000042")
+    assert "/wg" in reply.text
+    assert "Nothing waits for you" in str(await ana.open_home_tab())

@@ -1,0 +1,167 @@
+"""Tests for Slack events about channel membership, user groups and changed ids."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import Any
+
+from adapters.console.simulation import advance_clock
+from adapters.slack.platform import SlackPlatform
+from bot.settings import Settings
+from bot.system import VirtualClock
+from tests.adapters.slack.fake_server import BOT_TOKEN, BOT_USER, FakeMessage, FakeSlack, Json
+from tests.adapters.slack.harness import SlackRig
+from tests.adapters.slack.users import CHANNEL, SlackUser, add_slack_user, set_user_group
+
+NEW_CHANNEL = "C0PARTNERS"
+
+
+async def create_group_with_poll(slack: FakeSlack, rig: SlackRig) -> tuple[SlackUser, SlackUser, SlackUser]:
+    """Create a group with three members and an open poll."""
+    ana, ben, eve = (add_slack_user(slack, rig.deliver, name) for name in ("ana", "ben", "eve"))
+    await ana.run_command("group create Tea rules:majority")
+    for user in (ben, eve):
+        await user.run_command("member join")
+    await ana.run_command('poll open "Adopt?"')
+    await wait_for_card_edits(rig)
+    return ana, ben, eve
+
+
+async def send_event(rig: SlackRig, sender: SlackUser, **event: Any) -> None:
+    if sender.slack.delivers_event(event["type"]):
+        await rig.deliver("events_api", sender.make_event_payload(**event))
+    await wait_for_card_edits(rig)
+
+
+async def wait_for_card_edits(rig: SlackRig) -> None:
+    """Advance the clock until throttled card edits have been sent."""
+    assert isinstance(rig.app.clock, VirtualClock)
+    await advance_clock(rig.app.clock, rig.app.scheduler, timedelta(seconds=5))
+
+
+def get_poll_card(slack: FakeSlack, question: str) -> FakeMessage:
+    """Return a poll's card, as opposed to the pinned card or a reminder that also names the poll."""
+    messages = (
+        message for message in slack.messages if question in message.block_text and not message.visible_to
+    )
+    return next(message for message in messages if "voted" in message.block_text)
+
+
+async def test_leaving_revokes_voting_only_in_private_channels(slack: FakeSlack, rig: SlackRig) -> None:
+    _, _, eve = await create_group_with_poll(slack, rig)
+    card = get_poll_card(slack, "Adopt?")
+    left: Json = {"type": "member_left_channel", "channel": CHANNEL, "channel_type": "C"}
+    await send_event(rig, eve, **left)
+    assert "0 of 3 voted" in card.block_text
+    slack.private_channels = {CHANNEL}  # The event's channel type is not reliable.
+    await send_event(rig, eve, **left)
+    assert "0 of 2 voted" in card.block_text
+    assert "You are no longer in the channel of Tea." in (await eve.click_button("Yes", card)).block_text
+    await send_event(rig, eve, **left | {"type": "member_joined_channel"})
+    assert "0 of 3 voted" in card.block_text
+    assert "You voted *yes*." in (await eve.click_button("Yes", card)).block_text
+    deactivated = {**slack.users[eve.id], "deleted": True}
+    await send_event(rig, eve, type="user_change", user=deactivated)
+    assert "no longer in the channel" in (await eve.click_button("No", card)).block_text
+    await send_event(rig, eve, type="user_change", user={**deactivated, "deleted": False})
+    assert "you now vote *no*" in (await eve.click_button("No", card)).block_text
+
+
+async def test_channel_id_change_keeps_group_cards_and_buttons(slack: FakeSlack, rig: SlackRig) -> None:
+    ana, ben, eve = await create_group_with_poll(slack, rig)
+    card = get_poll_card(slack, "Adopt?")
+    await eve.click_button("Yes", card)
+    await send_event(rig, eve, type="member_left_channel", channel=CHANNEL, channel_type="G")
+    for message in slack.messages:  # Slack now knows the messages only by the new channel id.
+        message.channel = NEW_CHANNEL if message.channel == CHANNEL else message.channel
+    slack.bot_channels = {NEW_CHANNEL}
+    await send_event(rig, ana, type="channel_id_changed", old_channel_id=CHANNEL, new_channel_id=NEW_CHANNEL)
+    assert "You voted *yes*." in (await ben.click_button("Yes", card)).block_text
+    await wait_for_card_edits(rig)
+    assert "2 of 3 voted" in card.block_text
+    assert "no longer in the channel" in (await eve.click_button("No", card)).block_text, (
+        "the id change does not restore her access"
+    )
+    await send_event(rig, eve, type="member_joined_channel", channel=NEW_CHANNEL, channel_type="G")
+    assert "you now vote *no*" in (await eve.click_button("No", card)).block_text
+    await ana.run_command('poll open "Next?"', NEW_CHANNEL)
+    await wait_for_card_edits(rig)
+    assert get_poll_card(slack, "Next?").channel == NEW_CHANNEL
+    await send_event(
+        rig, ana, type="member_joined_channel", channel=NEW_CHANNEL, channel_type="G", user=BOT_USER
+    )
+
+
+async def test_migrated_users_keep_their_membership_and_one_vote(slack: FakeSlack, rig: SlackRig) -> None:
+    ana, ben, eve = await create_group_with_poll(slack, rig)
+    card = get_poll_card(slack, "Adopt?")
+    for user in (ana, eve):
+        await user.click_button("Yes", card)
+    slack.migrated_ids = {user.id: f"W0{user.name.upper()}" for user in (ana, ben, eve)}
+    slack.users |= {new: slack.users[old] | {"id": new} for old, new in slack.migrated_ids.items()}
+    ana, ben, eve = (
+        SlackUser(slack, rig.deliver, slack.migrated_ids[user.id], user.name) for user in (ana, ben, eve)
+    )
+    await eve.run_command("member join")  # This happens before the migration event arrives.
+    await eve.click_button("No", card)
+    await wait_for_card_edits(rig)
+    assert "3 of 4 voted" in card.block_text
+    await send_event(rig, ana, type="grid_migration_finished", enterprise_id="E0ALL")
+    assert "2 of 3 voted" in card.block_text
+    assert "you now vote *no*" in (await ana.click_button("No", card)).block_text
+    assert "Your vote is already *no*." in (await eve.click_button("No", card)).block_text
+    assert "You voted *yes*." in (await ben.click_button("Yes", card)).block_text
+
+
+async def test_user_group_changes_update_voting_rights(slack: FakeSlack, rig: SlackRig) -> None:
+    ana, ben, eve = (add_slack_user(slack, rig.deliver, name) for name in ("ana", "ben", "eve"))
+    block_id = "stakeholders roles"
+    assert all(block.get("block_id") != block_id for block in (await ana.open_modal("manage"))["blocks"]), (
+        "the workspace has no user groups"
+    )
+    set_user_group(slack, "ngo", ben)
+    modal = await ana.open_modal("manage")
+    (field,) = (block for block in modal["blocks"] if block.get("block_id") == block_id)
+    payload = ana.make_submission_payload(modal, {})
+    payload["view"]["state"]["values"][block_id] = {
+        "value": {"selected_options": field["element"]["options"]}
+    }
+    assert "2 people can vote." in (await ana.send_for_reply("interactive", payload)).block_text
+    await ana.run_command('poll open "Adopt?"')
+    await wait_for_card_edits(rig)
+    card = get_poll_card(slack, "Adopt?")
+    assert "You voted *yes*. You represent: ngo." in (await ben.click_button("Yes", card)).block_text
+    assert "Only @ngo can vote here." in (await eve.click_button("Yes", card)).block_text
+    await send_event(
+        rig,
+        ana,
+        type="subteam_members_changed",
+        subteam_id="S0NGO",
+        added_users=[eve.id],
+        removed_users=[ben.id],
+    )
+    assert "You voted *yes*. You represent: ngo." in (await eve.click_button("Yes", card)).block_text
+    assert "You no longer have your role in" in (await ben.click_button("No", card)).block_text
+    deleted = {"id": "S0NGO", "handle": "ngo", "date_delete": 1796115600}
+    await send_event(rig, ana, type="subteam_updated", subteam=deleted)
+    assert "*@ngo is gone.* Its 1 member can still vote." in (await ana.run_command("inbox")).block_text
+
+
+async def test_private_channel_requires_the_groups_read_scope(slack: FakeSlack, rig: SlackRig) -> None:
+    slack.private_channels, slack.withheld_scopes = {CHANNEL}, {"groups:read"}
+    await rig.workspaces.open()
+    ana = add_slack_user(slack, rig.deliver, "ana")
+    for line in ('group create "Tea"', "manage"):
+        assert (
+            "I cannot see who is in this channel. Allow me: groups:read."
+            in (await ana.run_command(line)).block_text
+        )
+    assert "Tea is ready." in (await ana.run_command('group create "Tea"', NEW_CHANNEL)).block_text, (
+        "a public channel needs no member list"
+    )
+    settings: dict[str, Any] = {
+        "SLACK_BOT_TOKEN": BOT_TOKEN,
+        "CONVENOR_SLACK_API_URL": f"{slack.address}/api",
+    }
+    results = await SlackPlatform(Settings(**settings), {}, rig.app.clock).check(())
+    assert any("groups:read is missing" in str(result) and "Reinstall" in str(result) for result in results)

@@ -1,0 +1,71 @@
+"""Tests that a shared channel has one group, and that a user is the same member from either workspace."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+
+import pytest
+
+from adapters.slack.gateway import SlackGateway
+from adapters.slack.rate_limit import RateLimiter
+from adapters.slack.workspaces import Installation, WorkspaceRegistry
+from bot.app.bootstrap import build_app
+from tests.adapters.slack.fake_server import BOT_TOKEN, TEAM, FakeMessage, FakeSlack, Json
+from tests.adapters.slack.harness import SlackRig, attach_rig
+from tests.adapters.slack.users import SlackUser, add_slack_user
+
+PARTNER = "T0PARTNER"
+
+
+class ExternalUser(SlackUser):
+    """A user from the other workspace, whose payloads carry that workspace's id."""
+
+    @property
+    def _user_object(self) -> Json:
+        return super()._user_object | {"team_id": PARTNER}
+
+    def _make_base_payload(self, channel: str = "") -> Json:
+        return super()._make_base_payload(channel) | {
+            "team": {"id": PARTNER, "domain": "partner"},
+            "user": self._user_object,
+        }
+
+    def make_command_payload(self, text: str, channel: str = "C0TEA", command: str = "/wg") -> Json:
+        return super().make_command_payload(text, channel, command) | {"team_id": PARTNER}
+
+    def _make_action_payload(self, message: FakeMessage, action: Json, action_ts: str) -> Json:
+        payload = super()._make_action_payload(message, action, action_ts)
+        return payload | {"message": payload["message"] | {"team": TEAM}}
+
+
+@asynccontextmanager
+async def open_rig_for_teams(slack: FakeSlack, story_url: str, *teams: str) -> AsyncIterator[SlackRig]:
+    async def find(team: str) -> Installation | None:
+        return Installation(team, BOT_TOKEN, "U0CONVENOR", "B0CONVENOR") if team in teams else None
+
+    workspaces = WorkspaceRegistry(f"{slack.address}/api", None, find)
+    app = build_app(story_url, {"slack": SlackGateway(workspaces, RateLimiter(0.0))})
+    async with attach_rig(slack, workspaces, app) as rig:
+        yield rig
+    await app.close()
+    await workspaces.close()
+
+
+@pytest.mark.parametrize("teams", [(TEAM,), (TEAM, PARTNER)])
+async def test_external_user_joins_as_one_member(
+    slack: FakeSlack, story_url: str, teams: tuple[str, ...]
+) -> None:
+    async with open_rig_for_teams(slack, story_url, *teams) as rig:
+        ana, fay = add_slack_user(slack, rig.deliver, "ana"), add_slack_user(slack, rig.deliver, "fay")
+        fay = ExternalUser(slack, rig.deliver, fay.id, fay.name)
+        slack.users[fay.id] |= {"team_id": PARTNER, "is_stranger": True}
+        created = await ana.run_command("group create Tea rules:majority")
+        prompt = await fay.click_button("Add people", created)
+        assert "Only members can do this. Join Tea to go on." in prompt.block_text
+        assert "Welcome to Tea." in (await fay.click_button("Join", prompt)).block_text
+        if PARTNER not in teams:
+            return
+        # With the app in their own workspace too, they see the same group and membership.
+        assert "You are already a member." in (await fay.run_command("join")).block_text
+        assert "Tea meets in this channel." in (await fay.run_command('group create "Coffee"')).block_text
