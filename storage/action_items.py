@@ -174,10 +174,10 @@ class ActionItemEvent(NamedTuple):
     @property
     def is_reschedule(self) -> bool:
         """Whether it changed the due date."""
-        return self.kind == "action.moved"
+        return self.kind == "action.rescheduled"
 
 
-_FINAL_STATUSES = {"action.done": ActionItemStatus.DONE, "action.dropped": ActionItemStatus.CANCELLED}
+_FINAL_STATUSES = {"action.completed": ActionItemStatus.DONE, "action.cancelled": ActionItemStatus.CANCELLED}
 ACTION_ITEM_EVENTS = (
     sa.select(
         AUDIT_ENTRY.c.seq,
@@ -192,7 +192,9 @@ ACTION_ITEM_EVENTS = (
         (AUDIT_ENTRY.c.group_id == ACTION_ITEM.c.group_id)
         & (AUDIT_ENTRY.c.subject == short_id_column(ACTION_ITEM, "A")),
     )
-    .where(AUDIT_ENTRY.c.kind.in_(("action.added", "action.reopened", "action.moved", *_FINAL_STATUSES)))
+    .where(
+        AUDIT_ENTRY.c.kind.in_(("action.added", "action.reopened", "action.rescheduled", *_FINAL_STATUSES))
+    )
 )
 
 

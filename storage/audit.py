@@ -67,7 +67,7 @@ PERSONAL_VALUE = get_table(PersonalValueRow)
 _INSERT_PERSONAL_VALUE = sa.insert(PERSONAL_VALUE)
 
 
-RESTORED_KIND = "record.restored"
+RESTORED_KIND = "audit.backup_restored"
 """The kind of entry that records a restore, and since when entries were lost."""
 
 
@@ -121,7 +121,8 @@ def append_entry(
         now: When it happened. It is never logged as earlier than the previous entry.
         actor: The participant number of the actor, or None for the system.
         subject: The short id of the entity.
-        facts: Public values. One that is stored elsewhere with its salt can be given as a `audit_chain.hash_personal_value`.
+        facts: Public values. For a personal value that is stored elsewhere with its salt, pass the result
+            of `audit_chain.hash_personal_value`.
         personal: The salt and value of each personal field. The entry holds only their hash.
     """
     heads: dict[int, _Head] = session.batch_state.setdefault(append_entry, {})

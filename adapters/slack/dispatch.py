@@ -325,7 +325,7 @@ class InteractionDispatcher:
         interaction: SlackInteraction,
         source: RequestSource,
         *,
-        info: PlatformInfo,
+        platform_info: PlatformInfo,
         line: str = "",
         path: str = "",
         arguments: Mapping[str, str] | None = None,
@@ -339,7 +339,7 @@ class InteractionDispatcher:
             line=line,
             path=path,
             arguments=arguments or {},
-            platform_info=info,
+            platform_info=platform_info,
         )
 
 

@@ -146,7 +146,7 @@ class SlackMemberEvents:
         path: str,
         channel: ChannelRef,
         arguments: Mapping[str, str] | None = None,
-        info: PlatformInfo | None = None,
+        platform_info: PlatformInfo | None = None,
     ) -> None:
         """Send a system request. Any words in `path` after the second only make the request id unique."""
         request = Request(
@@ -156,7 +156,7 @@ class SlackMemberEvents:
             RequestSource.PLATFORM_EVENT,
             path=" ".join(path.split()[:2]),
             arguments=arguments or {},
-            platform_info=info or PlatformInfo(),
+            platform_info=platform_info or PlatformInfo(),
         )
         await self._engine.handle(request)
 

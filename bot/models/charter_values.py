@@ -76,7 +76,8 @@ class QuorumRule:
         """Return the text that `parse_quorum_rule` accepts: "1/2, or 3 after 3 days"."""
         if self.reduced_after is None:
             return str(self.share)
-        return f"{self.share}, or {self.reduced_quorum or _DEFAULT_QUORUM_TEXT} after {serialize_charter_value(self.reduced_after)}"
+        delay = serialize_charter_value(self.reduced_after)
+        return f"{self.share}, or {self.reduced_quorum or _DEFAULT_QUORUM_TEXT} after {delay}"
 
 
 _DEFAULT_QUORUM_TEXT: Final = "the usual number"

@@ -114,7 +114,7 @@ feature = Feature[UnitOfWork](
         hooks.minutes_lines(
             {
                 "action.added": summaries.make_added_minutes_line,
-                "action.done": summaries.make_done_minutes_line,
+                "action.completed": summaries.make_done_minutes_line,
             }
         ),
         hooks.calendar_events(summaries.list_calendar_events),
@@ -125,10 +125,10 @@ feature = Feature[UnitOfWork](
         "action.added": PublicAuditText(Text("Action added")),
         "action.edited": PublicAuditText(Text("Action edited")),
         "action.assigned": PublicAuditText(Text("Action reassigned")),
-        "action.returned": PublicAuditText(Text("Action given back")),
-        "action.moved": PublicAuditText(Text("New due date of an action")),
-        "action.done": PublicAuditText(Text("Action done")),
-        "action.dropped": PublicAuditText(Text("Action cancelled")),
+        "action.declined": PublicAuditText(Text("Action given back")),
+        "action.rescheduled": PublicAuditText(Text("New due date of an action")),
+        "action.completed": PublicAuditText(Text("Action done")),
+        "action.cancelled": PublicAuditText(Text("Action cancelled")),
         "action.reopened": PublicAuditText(Text("Action opened again")),
     },
 )

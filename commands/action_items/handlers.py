@@ -340,7 +340,7 @@ def complete_action_item(ctx: CommandContext[UnitOfWork], command: CompleteActio
     else:
         require_can_edit_open(ctx, item)
     item = _close_item(ctx, item, ActionItemStatus.DONE, note)
-    notify_assignees(ctx, _log_status_change(ctx, "action.done", item, note=note), item)
+    notify_assignees(ctx, _log_status_change(ctx, "action.completed", item, note=note), item)
     add_result = (
         () if note else (views.make_item_button(item, Text("Add result"), "action done", window="yes"),)
     )
@@ -354,7 +354,7 @@ def cancel_action_item(ctx: CommandContext[UnitOfWork], command: CancelActionIte
     """Cancel an open action item and notify its assignees."""
     require_can_cancel(ctx, command.action)
     item = _close_item(ctx, command.action, ActionItemStatus.CANCELLED, command.reason)
-    notify_assignees(ctx, _log_status_change(ctx, "action.dropped", item, reason=command.reason), item)
+    notify_assignees(ctx, _log_status_change(ctx, "action.cancelled", item, reason=command.reason), item)
     undo = views.make_item_undo_buttons(item, "action reopen")
     return Reply(
         views.render_confirmation(Text("Cancelled:"), views.format_sentence(item), *undo, note=command.reason)
@@ -367,7 +367,7 @@ def reopen_action_item(ctx: CommandContext[UnitOfWork], command: ReopenActionIte
     row = action_items.edit_action_item(ctx.tx, command.action, ctx.now)
     row.state, row.result, row.ended_at, row.suspended_by = ActionItemStatus.OPEN, "", None, ""
     item = action_items.get_view(ctx.tx, row)
-    for kind in ("action.done", "action.dropped"):
+    for kind in ("action.completed", "action.cancelled"):
         if entry := audit.find_latest_of_kind(ctx.tx, item.group_id, item.short_id, kind):
             change_notices.retract_change_notice(ctx.tx, item.group_id, entry.seq, ctx.now)
     _log_status_change(ctx, "action.reopened", item)
@@ -390,7 +390,7 @@ def reschedule_action_item(ctx: CommandContext[UnitOfWork], command: RescheduleA
     item = action_items.get_view(ctx.tx, row)
     facts = {"from": audit_chain.format_timestamp(previous_due_at)} if previous_due_at else {}
     audit_seq = audit.log_event(
-        ctx, "action.moved", item, {**facts, "to": audit_chain.format_timestamp(due_at)}
+        ctx, "action.rescheduled", item, {**facts, "to": audit_chain.format_timestamp(due_at)}
     )
     notify_assignees(ctx, audit_seq, item)
     schedule_follow_up(ctx, item)
@@ -474,7 +474,9 @@ def on_members_removed(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -
         return
     for participant in event.participants:
         for item in action_items.list_created_by(ctx.tx, ctx.group.id, ActionItemStatus.OPEN, participant):
-            _log_status_change(ctx, "action.dropped", _close_item(ctx, item, ActionItemStatus.CANCELLED, ""))
+            _log_status_change(
+                ctx, "action.cancelled", _close_item(ctx, item, ActionItemStatus.CANCELLED, "")
+            )
 
 
 def on_suspension_ended(ctx: CommandContext[UnitOfWork], event: SuspensionEnded) -> None:
@@ -483,7 +485,7 @@ def on_suspension_ended(ctx: CommandContext[UnitOfWork], event: SuspensionEnded)
         item = action_items.resume_action_item(ctx.tx, suspended)
         if event.cancel:
             item = _close_item(ctx, item, ActionItemStatus.CANCELLED, "")
-            notify_assignees(ctx, _log_status_change(ctx, "action.dropped", item), item)
+            notify_assignees(ctx, _log_status_change(ctx, "action.cancelled", item), item)
         else:
             schedule_follow_up(ctx, item)
 
@@ -528,7 +530,7 @@ def _remove_assignee(ctx: CommandContext[UnitOfWork], item: ActionItemView, numb
             for member in (creator, *memberships.list_coordinators(tx, group_id))
             if member is not None
         ][:1]
-    return _set_assignees(ctx, item, assignees, "action.returned", number)
+    return _set_assignees(ctx, item, assignees, "action.declined", number)
 
 
 def _set_assignees(

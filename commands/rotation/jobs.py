@@ -48,7 +48,7 @@ def start_turn(ctx: CommandContext[UnitOfWork], turn: Turn) -> None:
     cancel_turn_preparation(ctx, turn)
     turns.edit_turn(tx, turn.id, now).state = TurnStatus.RUNNING if holders else TurnStatus.SKIPPED
     audit.log_event(
-        ctx, "turn.began" if holders else "turn.skipped", turn, {"holders": list(holders)}, actor=None
+        ctx, "turn.started" if holders else "turn.skipped", turn, {"holders": list(holders)}, actor=None
     )
     if holders:
         outbox.schedule_job(tx, FINISH_JOB, turn.key, turn.ends_at)

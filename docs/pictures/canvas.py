@@ -87,7 +87,8 @@ class ChatCanvas:
     def _draw_author(self) -> None:
         middle = PADDING + AVATAR_SIZE // 2
         self._parts.append(
-            f'<rect x="{PADDING}" y="{PADDING}" width="{AVATAR_SIZE}" height="{AVATAR_SIZE}" rx="{self._theme.avatar_radius}"'
+            f'<rect x="{PADDING}" y="{PADDING}" width="{AVATAR_SIZE}" height="{AVATAR_SIZE}"'
+            f' rx="{self._theme.avatar_radius}"'
             ' fill="#00593c"/>'
         )
         self._draw_text(
@@ -207,7 +208,8 @@ class ChatCanvas:
 def _render_css(palette: Palette) -> str:
     stroke = f"stroke: {palette.border}"
     return (
-        f"g {{fill: {palette.text}}} .quiet {{fill: {palette.muted_text}}} .paper {{fill: {palette.background}; {stroke}}}"
+        f"g {{fill: {palette.text}}} .quiet {{fill: {palette.muted_text}}}"
+        f" .paper {{fill: {palette.background}; {stroke}}}"
         f" .card {{fill: {palette.card_background}; {stroke}}} .button {{fill: {palette.button_background}; {stroke}}}"
         f" .tag {{fill: {palette.badge_background}}} .tagged {{fill: {palette.badge_text}}}"
     )

@@ -171,7 +171,8 @@ def _render_svg(title: str, lines: Sequence[TerminalLine]) -> str:
     height = TITLE_BAR_HEIGHT + len(lines) * LINE_HEIGHT + 2 * PADDING - (LINE_HEIGHT - FONT_SIZE)
     description = "\n".join(line.text for line in lines)
     rows = [
-        f'<text x="{PADDING + margin * CHAR_WIDTH:g}" y="{TITLE_BAR_HEIGHT + PADDING + FONT_SIZE - 2 + number * LINE_HEIGHT}" fill="{line.color}"'
+        f'<text x="{PADDING + margin * CHAR_WIDTH:g}"'
+        f' y="{TITLE_BAR_HEIGHT + PADDING + FONT_SIZE - 2 + number * LINE_HEIGHT}" fill="{line.color}"'
         f' textLength="{display_width(text) * CHAR_WIDTH:g}">{escape(text, quote=False)}</text>'
         for number, line in enumerate(lines)
         if (text := line.text.strip(" "))
@@ -193,7 +194,10 @@ def _render_svg(title: str, lines: Sequence[TerminalLine]) -> str:
     frame = (
         "<style>text {white-space: pre}</style>",  # Chromium does not inherit `xml:space`.
         f'<rect width="{width}" height="{height}" rx="10" fill="{BACKGROUND_COLOR}"/>',
-        f'<path d="M0 {TITLE_BAR_HEIGHT}V10a10 10 0 0 1 10-10H{width - 10}a10 10 0 0 1 10 10V{TITLE_BAR_HEIGHT}z" fill="{TITLE_BAR_COLOR}"/>',
+        (
+            f'<path d="M0 {TITLE_BAR_HEIGHT}V10a10 10 0 0 1 10-10H{width - 10}a10 10 0 0 1 10 10V{TITLE_BAR_HEIGHT}z"'
+            f' fill="{TITLE_BAR_COLOR}"/>'
+        ),
     )
     return "\n".join((opening_tag, *accessible_text, *frame, *window_buttons, *rows, "</svg>\n"))
 

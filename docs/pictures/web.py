@@ -39,7 +39,8 @@ Efua: /group set stakeholders:"government | civil society" public:yes address:ha
 Efua: /member import @{_CIVIL_SOCIETY_MEMBERS} | @{_GOVERNMENT_MEMBERS}
 +49
 Efua: /rota create facilitator every:"every 4 weeks" sure:yes
-Efua: /poll open "Hold every main session in English, French, Arabic and Portuguese" text:"{_BACKGROUND}" closes:"in 4 days"
+Efua: /poll open "Hold every main session in English, French, Arabic and Portuguese" \
+text:"{_BACKGROUND}" closes:"in 4 days"
 Rosine: /objection raise P-1 "The budget pays for two languages. Who pays for the other two?"
 Efua: /objection answer O-1 "The common fund, until the end of 2028." changes
 Rosine: /objection accept O-1

@@ -32,7 +32,11 @@ _SCHEMA_LOCK_ID = 0x436F6E76
 
 def get_head_version() -> str:
     """Return the newest schema version, which is the number of the last migration."""
-    return max(path.name.partition("_")[0] for path in MIGRATIONS_DIR.glob("[0-9]*.py"))
+    return _list_versions()[-1]
+
+
+def _list_versions() -> list[str]:
+    return sorted(path.name.partition("_")[0] for path in MIGRATIONS_DIR.glob("[0-9]*.py"))
 
 
 class Database:
@@ -178,9 +182,8 @@ class Database:
         version, head = self.read_version(), get_head_version()
         if version is None:
             self._create_schema(head)
-        elif version > head:
-            raise make_newer_schema_error(version)
-        elif version < head:
+        elif version != head:
+            require_supported_version(version)
             raise StorageError(
                 StorageErrorKind.OLDER,
                 f"This database is of an older version ({version}, ours is {head})."
@@ -238,13 +241,25 @@ def _create_engine(url: sa.URL, **options: Any) -> sa.Engine:
     return engine
 
 
-def make_newer_schema_error(version: str) -> StorageError:
-    """Build the error for a database whose schema is newer than this program."""
-    return StorageError(
-        StorageErrorKind.NEWER,
-        f"This database was made by a newer Convenor (its version is {version}, ours is {get_head_version()})."
-        " Update Convenor, or use a copy of the database from before.",
-    )
+def require_supported_version(version: str) -> None:
+    """Check that a database of this schema version is current or can be migrated.
+
+    Raises:
+        StorageError: The schema is newer than this program, or older than its initial migration.
+    """
+    head = get_head_version()
+    if version > head:
+        raise StorageError(
+            StorageErrorKind.NEWER,
+            f"This database was made by a newer Convenor (its version is {version}, ours is {head})."
+            " Update Convenor, or use a copy of the database from before.",
+        )
+    if version < _list_versions()[0]:
+        raise StorageError(
+            StorageErrorKind.OLDER,
+            f"This database is from before the first release (its version is {version}), and cannot be migrated."
+            " Start with a new database.",
+        )
 
 
 def _configure_for_schema_change(connection: sqlite3.Connection, _record: object) -> None:

@@ -13,14 +13,12 @@ import sqlalchemy as sa
 
 from bot.frozen import frozen
 from storage.db.backup import create_backup
-from storage.db.database import MIGRATIONS_DIR, Database, get_head_version, make_newer_schema_error
+from storage.db.database import MIGRATIONS_DIR, Database, get_head_version, require_supported_version
 from storage.db.errors import StorageError, StorageErrorKind
 
 if TYPE_CHECKING:
     from alembic.config import Config
 
-OLDEST_VERSION = "0028"
-"""The oldest schema version that can be migrated."""
 _TEMP_TABLE_PREFIX = "_alembic_tmp_"
 """The prefix of a table that Alembic is rebuilding."""
 
@@ -44,16 +42,10 @@ def migrate_database(database: Database, now: datetime) -> MigrationResult:
         StorageError: The database is too old or too new, or the migration failed. Nothing has changed.
     """
     before, head = database.read_version(), get_head_version()
-    if before is not None and before > head:
-        raise make_newer_schema_error(before)
-    if before is not None and before < OLDEST_VERSION:
-        raise StorageError(
-            StorageErrorKind.OLDER,
-            f"This database is from before the first release (its version is {before}), and cannot be migrated."
-            " Start with a new database.",
-        )
     if before is None:
         database.ensure_schema()
+    else:
+        require_supported_version(before)
     if before in (None, head):
         return MigrationResult(before, head)
     backup = create_migration_backup(database, now)

@@ -19,7 +19,7 @@ from storage.decisions.decisions import DECISION, DECISIONS, Decision, DecisionR
 from storage.groups.tables import IS_FACILITATOR, MEMBERSHIP, is_in_own_group
 from storage.polls.polls import POLL, QUESTION
 
-STATUS_UPDATE_KIND = "decision.reported"
+STATUS_UPDATE_KIND = "decision.progress_reported"
 """The kind of audit entry for a status update. Its subject is the multipart decision, or in old logs an item."""
 
 

@@ -17,11 +17,11 @@ REPOST_THRESHOLD: Final = 3
 """The card is posted again on Monday if at least this many of the bot's messages follow it."""
 REFRESHING_KINDS: Final = frozenset(
     """
-    poll.opened poll.amended poll.translated poll.put-off poll.extended poll.as-before
-    poll.withdrawn poll.part-withdrawn poll.corrected poll.reopened poll.closed
-    decision.adopted decision.determined decision.ruled decision.superseded
-    meeting.planned meeting.edited meeting.as-before meeting.cancelled meeting.began meeting.ended
-    turn.taken turn.overridden turn.began turn.ended
+    poll.opened poll.edited poll.translated poll.postponed poll.extended poll.deadline_restored
+    poll.cancelled poll.item_cancelled poll.corrected poll.reopened poll.closed
+    decision.adopted decision.determined decision.appeal_decided decision.superseded
+    meeting.scheduled meeting.edited meeting.schedule_restored meeting.cancelled meeting.started meeting.adjourned
+    turn.taken_over turn.overridden turn.started turn.ended
     """.split()
 )
 """The kinds of audit entries that change the card, besides those about action items."""

@@ -126,7 +126,7 @@ def list_minute_notes(session: Session, group_id: int, short_id: str, kind: str)
 
 def get_change_reason(session: Session, meeting: Meeting) -> str:
     """Return the reason for the last edit or cancellation, or "" if none was given or it was erased."""
-    kinds = "meeting.edited", "meeting.cancelled", "meeting.as-before"
+    kinds = "meeting.edited", "meeting.cancelled", "meeting.schedule_restored"
     query = (
         sa.select(personal_text_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.seq, "reason"))
         .where(

@@ -421,7 +421,7 @@ def _classify_change(ctx: OfficeContext, member: Member, new_office: Office) -> 
         return EXTENDED
     if is_office(new_office) and (new_office.role is not member.role or not holds_office(member)):
         return APPOINTED
-    return CHANGED if is_office(new_office) else "member.role"
+    return CHANGED if is_office(new_office) else "member.role_changed"
 
 
 def vote_out(ctx: OfficeContext, member: Member, role: Role, until: datetime | None) -> bool:
@@ -585,7 +585,7 @@ def make_mapped_role_permanent(ctx: OfficeContext, member: Member) -> None:
     _write_mapped_role(ctx, member, None)
     if own.role is not member.role:
         _save_office(ctx, member, own, None)
-        _log_change(ctx, "member.role", member, own, actor=None)
+        _log_change(ctx, "member.role_changed", member, own, actor=None)
 
 
 def _write_mapped_role(ctx: OfficeContext, member: Member, role: Role | None) -> None:
@@ -611,7 +611,7 @@ def _log_change(
     audit_seq = audit.log_event(
         ctx, kind, audit.AuditSubject(member.group_id, f"#{member.number}"), facts, actor=actor
     )
-    if kind != "member.role":
+    if kind != "member.role_changed":
         announce_change(ctx, audit_seq)
 
 

@@ -89,7 +89,7 @@ def list_with_deadline(session: Session, group_id: int, since: datetime) -> list
         (AUDIT_ENTRY.c.group_id == POLL.c.group_id)
         & (AUDIT_ENTRY.c.subject == short_id_column(POLL, "P"))
         & AUDIT_ENTRY.c.kind.like("poll.%")
-        & (AUDIT_ENTRY.c.kind != "poll.nudged")
+        & (AUDIT_ENTRY.c.kind != "poll.reminder_sent")
     )
     query = (
         sa.select(

@@ -27,16 +27,16 @@ async def receiver() -> AsyncIterator[WebhookReceiver]:
 
 
 @pytest.fixture
-async def allowing(story_url: str) -> AsyncIterator[Site]:
-    async with open_site(story_url, CONVENOR_WEBHOOK_NETWORKS="127.0.0.1") as site:
+async def allowing(pooled_database_url: str) -> AsyncIterator[Site]:
+    async with open_site(pooled_database_url, CONVENOR_WEBHOOK_NETWORKS="127.0.0.1") as site:
         yield site
 
 
 @pytest.fixture
-async def discord_bot(story_url: str) -> AsyncIterator[DiscordHarness]:
+async def discord_bot(pooled_database_url: str) -> AsyncIterator[DiscordHarness]:
     discord = FakeDiscord()
     await discord.start()
-    discord_bot = DiscordHarness(discord, story_url, InMemoryVault(), FixedStartClock())
+    discord_bot = DiscordHarness(discord, pooled_database_url, InMemoryVault(), FixedStartClock())
     await discord_bot.start()
     yield discord_bot
     await discord_bot.stop()
@@ -54,6 +54,6 @@ async def slack() -> AsyncIterator[FakeSlack]:
 
 
 @pytest.fixture
-async def rig(slack: FakeSlack, story_url: str) -> AsyncIterator[SlackRig]:
-    async with open_rig(slack, story_url) as rig:
+async def rig(slack: FakeSlack, pooled_database_url: str) -> AsyncIterator[SlackRig]:
+    async with open_rig(slack, pooled_database_url) as rig:
         yield rig

@@ -154,7 +154,7 @@ def on_discord(discord_bot: DiscordHarness) -> DiscordModalDriver:
 
 
 @pytest.fixture(params=["on_slack", "on_discord"])
-def platform(request: pytest.FixtureRequest, lane: str) -> ModalDriver:
+def platform(request: pytest.FixtureRequest, backend: str) -> ModalDriver:
     chosen: ModalDriver = request.getfixturevalue(request.param)
     return chosen
 

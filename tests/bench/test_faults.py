@@ -29,8 +29,12 @@ def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("without_threads")
 @pytest.mark.parametrize("mode", outages.OutageMode)
-async def test_two_hour_platform_outage_loses_nothing(mode: outages.OutageMode, story_url: str) -> None:
-    assert_no_loss(await outages.simulate_outage(story_url, timedelta(hours=2), mode), min_accepted=30)
+async def test_two_hour_platform_outage_loses_nothing(
+    mode: outages.OutageMode, pooled_database_url: str
+) -> None:
+    assert_no_loss(
+        await outages.simulate_outage(pooled_database_url, timedelta(hours=2), mode), min_accepted=30
+    )
 
 
 async def test_connection_cut_during_postgresql_commit_loses_nothing(postgres_url: str) -> None:

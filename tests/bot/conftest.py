@@ -15,10 +15,10 @@ from tests.support.outbox_harness import OutboxHarness
 
 
 @pytest.fixture
-async def post(story_url: str) -> AsyncIterator[OutboxHarness]:
+async def post(pooled_database_url: str) -> AsyncIterator[OutboxHarness]:
     clock, gateway = VirtualClock(START), FlakyGateway()
-    room = sample_feature.make_tea_room(story_url, {"console": gateway}, clock)
-    post = OutboxHarness(story_url, gateway, clock, room)
+    room = sample_feature.make_tea_room(pooled_database_url, {"console": gateway}, clock)
+    post = OutboxHarness(pooled_database_url, gateway, clock, room)
     await post.app.store.write(lambda tx: groups.create_group(tx, "key", "Ceylon", "UTC", "en", START))
     yield post
     await post.app.close()

@@ -154,8 +154,8 @@ async def test_pinned_card_shows_three_action_items_with_overdue_first(world: Wo
     ]
 
 
-async def test_pinned_card_links_to_the_audit_log_of_a_public_group(story_url: str) -> None:
-    async with open_site(story_url) as site:
+async def test_pinned_card_links_to_the_audit_log_of_a_public_group(pooled_database_url: str) -> None:
+    async with open_site(pooled_database_url) as site:
         ana, *_ = await create_group_of_four(site.world)
         assert "Record" not in " ".join(render_notation(list_channel_messages(site.world)[0]))
         await ana.send("/group set public:yes address:tea")

@@ -25,10 +25,10 @@ from tests.support.snapshot import cached_setup
 
 
 @pytest.fixture
-async def tearoom(story_url: str) -> AsyncIterator[World]:
+async def sample_world(pooled_database_url: str) -> AsyncIterator[World]:
     """Provide the sample feature together with the account commands, which include `undo`."""
     world = World(
-        story_url,
+        pooled_database_url,
         partial(sample_feature.make_tea_room, registry=Registry((sample_feature.feature, account.feature))),
     )
     await world.simulation.open()
@@ -56,38 +56,38 @@ async def dispatch_click(world: World, name: str, label: str) -> Response:
 # Confirmations
 
 
-async def test_declining_a_confirmation_changes_nothing(tearoom: World) -> None:
-    _, ben = await create_warm_cup(tearoom)
+async def test_declining_a_confirmation_changes_nothing(sample_world: World) -> None:
+    _, ben = await create_warm_cup(sample_world)
     prompt = await ben.click("Break")
     assert prompt.error_code is ErrorCode.INCOMPLETE
     assert prompt.text == "A broken cup stays broken.\n[1] Break it  [2] Keep it"
     declined = await ben.click("Keep it")
     assert (declined.ok, declined.text) == (True, "Nothing was changed.")
-    assert "tea.break" not in await list_sample_audit_kinds(tearoom)
+    assert "tea.break" not in await list_sample_audit_kinds(sample_world)
 
 
-async def test_confirming_opens_a_form_for_missing_values_and_then_executes(tearoom: World) -> None:
-    _, ben = await create_warm_cup(tearoom)
+async def test_confirming_opens_a_form_for_missing_values_and_then_executes(sample_world: World) -> None:
+    _, ben = await create_warm_cup(sample_world)
     await ben.click("Break")
-    await tearoom.restart()
-    form = await dispatch_click(tearoom, "ben", "Break it")
+    await sample_world.restart()
+    form = await dispatch_click(sample_world, "ben", "Break it")
     assert isinstance(form, Form)
     assert [field.name for field in form.fields] == ["reason"]
-    assert "tea.break" not in await list_sample_audit_kinds(tearoom)
+    assert "tea.break" not in await list_sample_audit_kinds(sample_world)
     assert (await ben.submit_form(form, reason="It had a crack.")).text == "C-1: tea break"
 
 
-async def test_line_corrected_in_a_form_still_needs_confirmation(tearoom: World) -> None:
-    ana, _ = await create_sample_group(tearoom)
+async def test_line_corrected_in_a_form_still_needs_confirmation(sample_world: World) -> None:
+    ana, _ = await create_sample_group(sample_world)
     assert (await ana.send("/tea demolish walls:9")).error_code is ErrorCode.MALFORMED
-    form = await dispatch_click(tearoom, "ana", "Edit")
+    form = await dispatch_click(sample_world, "ana", "Edit")
     assert isinstance(form, Form)
     assert (await ana.submit_form(form, walls="3")).text.startswith("Nothing will be left.")
     assert (await ana.click("Pull the house down")).ok
 
 
-async def test_typed_command_skips_confirmation_unless_it_is_mandatory(tearoom: World) -> None:
-    ana, ben = await create_warm_cup(tearoom)
+async def test_typed_command_skips_confirmation_unless_it_is_mandatory(sample_world: World) -> None:
+    ana, ben = await create_warm_cup(sample_world)
     assert (await ben.send('/tea break C-1 "It had a crack."')).text == "C-1: tea break"
     prompt = await ana.send("/tea demolish")
     assert prompt.text == "Nothing will be left.\n[1] Pull the house down  [2] Keep it"
@@ -96,62 +96,64 @@ async def test_typed_command_skips_confirmation_unless_it_is_mandatory(tearoom: 
     assert (await ana.send("/tea demolish sure:yes")).text == "Done: tea demolish"
 
 
-async def test_invalid_command_is_rejected_before_confirmation(tearoom: World) -> None:
-    _, ben = await create_warm_cup(tearoom)
+async def test_invalid_command_is_rejected_before_confirmation(sample_world: World) -> None:
+    _, ben = await create_warm_cup(sample_world)
     assert (await ben.send("/tea demolish")).error_code is ErrorCode.NOT_ALLOWED
     await ben.send("/tea house Assam", "#assam")
     assert (await ben.send("/tea demolish group:Nowhere")).error_code is ErrorCode.NOT_FOUND
 
 
-async def test_confirmation_expires_after_a_day(tearoom: World) -> None:
-    ana, _ = await create_sample_group(tearoom)
+async def test_confirmation_expires_after_a_day(sample_world: World) -> None:
+    ana, _ = await create_sample_group(sample_world)
     await ana.send("/tea demolish")
-    await tearoom.advance(hours=25)
+    await sample_world.advance(hours=25)
     assert (await ana.click("Pull the house down")).error_code is ErrorCode.NOT_FOUND
-    assert "tea.demolish" not in await list_sample_audit_kinds(tearoom)
+    assert "tea.demolish" not in await list_sample_audit_kinds(sample_world)
 
 
 # Undo
 
 
-async def test_undo_button_runs_the_inverse_command(tearoom: World) -> None:
-    _, ben = await create_warm_cup(tearoom)
+async def test_undo_button_runs_the_inverse_command(sample_world: World) -> None:
+    _, ben = await create_warm_cup(sample_world)
     assert (await ben.click("Undo")).text == "Undone. C-1: tea cool"
 
 
-async def test_typed_undo_reverts_the_last_command_once(tearoom: World) -> None:
-    ana, ben = await create_warm_cup(tearoom)
+async def test_typed_undo_reverts_the_last_command_once(sample_world: World) -> None:
+    ana, ben = await create_warm_cup(sample_world)
     await ben.send("/tea cup")
     await ben.send("/tea warm C-2")
     assert (await ana.send("/undo")).error_code is ErrorCode.NOT_FOUND
-    await tearoom.restart()
+    await sample_world.restart()
     request = ben.make_request("/undo", id="twice")
-    first, again = await tearoom.dispatch(request), await tearoom.dispatch(request)
+    first, again = await sample_world.dispatch(request), await sample_world.dispatch(request)
     assert first == again
-    assert (await list_sample_audit_kinds(tearoom)).count("tea.cool") == 1
+    assert (await list_sample_audit_kinds(sample_world)).count("tea.cool") == 1
     assert (await ben.send("/undo")).text == "There is no Undo for what you did last."
 
 
-async def test_undo_is_per_group_and_expires_after_a_day(tearoom: World) -> None:
-    _, ben = await create_warm_cup(tearoom)
+async def test_undo_is_per_group_and_expires_after_a_day(sample_world: World) -> None:
+    _, ben = await create_warm_cup(sample_world)
     await ben.send("/tea house Assam", "#assam")
     assert (await ben.send("/undo", "#assam")).error_code is ErrorCode.NOT_FOUND
-    await tearoom.advance(hours=25)
+    await sample_world.advance(hours=25)
     assert (await ben.send("/undo")).error_code is ErrorCode.NOT_FOUND
 
 
 # Menus
 
 
-async def test_selecting_a_menu_command_acts_like_clicking_its_button(tearoom: World) -> None:
-    await create_sample_group(tearoom)
-    group = (("group", str(await get_sample_group_id(tearoom))),)
+async def test_selecting_a_menu_command_acts_like_clicking_its_button(sample_world: World) -> None:
+    await create_sample_group(sample_world)
+    group = (("group", str(await get_sample_group_id(sample_world))),)
     buttons = (Button(Text("Sip"), "tea sip", group), Button(Text("Brew"), "tea brew"))
     menu = make_command_menu(Text("Choose"), buttons)
 
     async def click(button: Button) -> Response:
-        return await tearoom.dispatch(
-            tearoom.simulation.users.make_click_request("ben", button, sample_feature.make_channel(), None)
+        return await sample_world.dispatch(
+            sample_world.simulation.users.make_click_request(
+                "ben", button, sample_feature.make_channel(), None
+            )
         )
 
     sip, brew = [await click(menu.make_option_button(option)) for option in menu.options]

@@ -29,9 +29,9 @@ def december(day: int, hour: int = 0, minute: int = 0) -> datetime:
 
 
 @pytest.fixture
-async def tea(story_url: str) -> AsyncIterator[ChatAndEmailWorld]:
+async def tea(pooled_database_url: str) -> AsyncIterator[ChatAndEmailWorld]:
     """Provide a group coordinated by Ana, with Ben as a member, on Tuesday 1 December at 10:00 UTC."""
-    async with open_chat_and_email_world(story_url, december(1, 10)) as tea:
+    async with open_chat_and_email_world(pooled_database_url, december(1, 10)) as tea:
         await tea.create_group("ana", "Tea")
         await tea.send("ben", '/member join "civil society"')
         yield tea

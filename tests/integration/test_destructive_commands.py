@@ -64,7 +64,7 @@ async def test_undoing_a_removal_restores_the_vote_and_action_items(world: World
     assert (await ana.click("Undo")).text == "Undone. dan: a member again."
     assert (await dan.send("/vote P-1 no")).ok
     await world.advance(hours=2)
-    assert not await list_audit_facts(world, "action.returned")
+    assert not await list_audit_facts(world, "action.declined")
     assert "dan" in (await ana.send("/action list")).text
 
 
@@ -73,7 +73,7 @@ async def test_removal_cannot_be_undone_after_an_hour(world: World) -> None:
     await ana.send('/action "Write the report" @dan')
     await ana.send('/member remove @dan "Has left"')
     await world.advance(hours=UNDO_PERIOD.total_seconds() / 3600)
-    assert await list_audit_facts(world, "action.returned")
+    assert await list_audit_facts(world, "action.declined")
     assert (await ana.click("Undo")).text == "Too late to undo this. An hour has passed."
     rejected = await ana.send("/member restore @dan")
     assert "was removed in the last hour" in rejected.text

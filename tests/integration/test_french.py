@@ -56,13 +56,15 @@ def english() -> set[str]:
 async def test_french_group_sees_no_english_words(
     world: World,
     english: set[str],
-    lane: str,
+    backend: str,
     tmp_path_factory: pytest.TempPathFactory,
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     assert len(english) > 300
     leaks: dict[str, set[str]] = {}
-    pseudo_locale = PseudoLocale(tmp_path_factory.mktemp("french") / "made up") if lane == "sqlite" else None
+    pseudo_locale = (
+        PseudoLocale(tmp_path_factory.mktemp("french") / "made up") if backend == "sqlite" else None
+    )
     async for line, response, views in play_script(world, MONTH):
         texts = [render_output(response, views, LiteralOnlyMarkup())]
         if pseudo_locale:

@@ -345,7 +345,7 @@ async def test_ally_cannot_cancel_or_delay_an_office_vote(world: World) -> None:
     await world.advance(days=6, hours=23)
     await send_ok(ana, '/object P-5 "Not now"')
     await world.advance(hours=1)
-    assert not await list_audit_facts(world, "poll.put-off")
+    assert not await list_audit_facts(world, "poll.postponed")
 
 
 @pytest.mark.slow
@@ -370,7 +370,7 @@ async def test_candidate_cannot_break_a_tie_or_leave_it_unbroken(world: World) -
     await send_rejected(ana, "/group close sure:yes")
     await world.advance(days=14)
     assert "Elected:" in await read_reply(chi, "/poll show P-3")
-    assert len(await list_audit_facts(world, "election.won")) == 1
+    assert len(await list_audit_facts(world, "election.seat_assigned")) == 1
 
 
 async def test_no_channel_is_removed_during_a_vote(world: World) -> None:

@@ -359,7 +359,8 @@ class AttackHistory:
         assert result.error_code is not ErrorCode.INTERNAL_ERROR, self.explain("The bot failed.")
         entries = await self.world.read_db(lambda tx: list(audit.iter_entries(tx, 1, before.last_entry)))
         by_vote = any(
-            entry.kind in ("member.replaced", "election.won", "election.followed") for entry in entries
+            entry.kind in ("office.changed_by_vote", "election.seat_assigned", "election.vacancy_filled")
+            for entry in entries
         )
         if not by_vote:
             self._check_mandates(before, name)

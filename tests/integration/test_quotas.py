@@ -17,9 +17,9 @@ from tests.support.snapshot import cached_setup
 
 
 @pytest.fixture
-async def world(story_url: str) -> AsyncIterator[World]:
+async def world(pooled_database_url: str) -> AsyncIterator[World]:
     """Provide a world with quotas enabled."""
-    world = World(story_url, make_app_with_quotas)
+    world = World(pooled_database_url, make_app_with_quotas)
     await world.simulation.open()
     yield world
     await world.simulation.close()

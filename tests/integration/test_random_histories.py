@@ -426,7 +426,7 @@ def message_rates() -> Iterator[list[float]]:
     [pytest.param(seed, marks=[pytest.mark.slow] * (seed >= QUICK_HISTORIES)) for seed in range(HISTORIES)],
 )
 async def test_promises_are_kept(
-    story_url: str,
+    pooled_database_url: str,
     seed: int,
     message_rates: list[float],
     caplog: pytest.LogCaptureFixture,
@@ -434,7 +434,7 @@ async def test_promises_are_kept(
 ) -> None:
     random = Random(seed)
     start = random.choice(STARTS) + timedelta(hours=random.randrange(14 * 24))
-    async with open_chat_and_email_world(story_url, start) as world:
+    async with open_chat_and_email_world(pooled_database_url, start) as world:
         world.world.simulation.checks_limits = False
         history = RandomHistory(world, random)
         await history.play()

@@ -196,4 +196,4 @@ async def test_interrupted_restore_can_be_repeated(world: World, monkeypatch: py
     await world.simulation.open()
     assert "Votes since Tue 1 Dec, 09:00 are lost." in (await world.advance(seconds=0)).get_post()
     kinds = await list_audit_kinds(world)
-    assert (kinds.count("record.restored"), kinds.count("poll.renewed")) == (1, 1)
+    assert (kinds.count("audit.backup_restored"), kinds.count("poll.restarted")) == (1, 1)

@@ -201,7 +201,7 @@ async def test_cancelling_an_implied_poll_needs_confirmation(world: World) -> No
     ana = await create_group_with_poll(world)
     assert "Cancel this poll?" in (await ana.send("/poll cancel")).text
     assert (await ana.click("Cancel poll")).ok
-    assert await list_audit_facts(world, "poll.withdrawn")
+    assert await list_audit_facts(world, "poll.cancelled")
 
 
 @pytest.mark.parametrize("line", ["/poll draw", "/decision review"])
@@ -307,7 +307,7 @@ async def test_sure_skips_a_confirmation_but_not_the_review_of_an_inexact_line(w
     prompt = await ana.send("/poll cancel P-1 not now sure:yes")
     assert prompt.error_code is ErrorCode.INCOMPLETE
     assert "Cancel this poll?" in prompt.text
-    assert not await list_audit_facts(world, "poll.withdrawn")
+    assert not await list_audit_facts(world, "poll.cancelled")
     assert (await ana.send("/poll cancel sure:yes")).ok
 
 
@@ -321,7 +321,7 @@ async def test_an_inexact_line_is_still_reviewed_after_its_entity_was_picked(wor
         list_buttons(world.last_response.blocks)[0].label, world.last_response.locale, PlainMarkup()
     )
     assert (await ana.click(label)).text.startswith("Is this what you mean?")
-    assert not await list_audit_facts(world, "action.done")
+    assert not await list_audit_facts(world, "action.completed")
 
 
 async def test_a_form_shows_every_typed_value_before_its_empty_fields(world: World) -> None:

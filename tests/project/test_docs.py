@@ -146,16 +146,17 @@ def assert_output_matches(printed: str, block: CodeBlock, document: Path) -> Non
         assert expected, f"{get_relative_path(document)}:{block.line} leaves out what nothing stands beside"
         _, found, rest = rest.partition(expected)
         assert found == expected, (
-            f"{get_relative_path(document)}:{block.line} shows\n{expected}\nand it prints\n{collapse_whitespace(printed)}"
+            f"{get_relative_path(document)}:{block.line} shows\n{expected}\n"
+            f"and it prints\n{collapse_whitespace(printed)}"
         )
 
 
 @pytest.mark.parametrize("document", list_documents_with("play"), ids=get_relative_path)
 async def test_documented_conversations_produce_the_shown_output(
-    document: Path, kept_file: SqlitePool
+    document: Path, sqlite_pool: SqlitePool
 ) -> None:
     for conversation in iter_conversations(document):
-        with kept_file.activate() as url:
+        with sqlite_pool.activate() as url:
             stage = Simulation(partial(make_app, url), VirtualClock(START))
             await stage.open()
             printed = ""

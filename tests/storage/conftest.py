@@ -11,12 +11,12 @@ from tests.support.stores import StoreFactory
 
 
 @pytest.fixture
-def depot(database_url: str) -> Iterator[StoreFactory]:
-    depot = StoreFactory(database_url)
-    yield depot
-    depot.close()
+def store_factory(database_url: str) -> Iterator[StoreFactory]:
+    store_factory = StoreFactory(database_url)
+    yield store_factory
+    store_factory.close()
 
 
 @pytest.fixture
-def store(depot: StoreFactory) -> Store:
-    return depot.open()
+def store(store_factory: StoreFactory) -> Store:
+    return store_factory.open()

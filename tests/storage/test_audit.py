@@ -35,9 +35,9 @@ def build_app(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> sample
 
 
 @pytest.fixture
-async def audited_world(story_url: str) -> AsyncIterator[World]:
+async def audited_world(pooled_database_url: str) -> AsyncIterator[World]:
     """A world with the sample feature and the audit commands."""
-    world = World(story_url, build_app)
+    world = World(pooled_database_url, build_app)
     await world.simulation.open()
     yield world
     await world.simulation.close()
@@ -127,11 +127,11 @@ class ScriptedClock:
         """Ignore the platform's time."""
 
 
-async def test_timestamps_never_decrease_within_a_group(story_url: str) -> None:
+async def test_timestamps_never_decrease_within_a_group(pooled_database_url: str) -> None:
     hours = [0, 5, 1, 6, 2, -30, 3, 7, 0]
     clock = ScriptedClock(START)
-    room = sample_feature.make_tea_room(story_url, {}, clock)
-    callers = World(story_url).simulation.users
+    room = sample_feature.make_tea_room(pooled_database_url, {}, clock)
+    callers = World(pooled_database_url).simulation.users
     try:
         await room.engine.handle(
             callers.make_command_request("ana", "/tea house Ceylon", sample_feature.make_channel())
@@ -153,10 +153,10 @@ async def test_timestamps_never_decrease_within_a_group(story_url: str) -> None:
     ]
 
 
-async def test_timestamps_never_decrease_within_a_commit(story_url: str) -> None:
+async def test_timestamps_never_decrease_within_a_commit(pooled_database_url: str) -> None:
     clock = ScriptedClock(START)
-    room = sample_feature.make_tea_room(story_url, {}, clock)
-    callers = World(story_url).simulation.users
+    room = sample_feature.make_tea_room(pooled_database_url, {}, clock)
+    callers = World(pooled_database_url).simulation.users
     try:
         await room.engine.handle(
             callers.make_command_request("ana", "/tea house Ceylon", sample_feature.make_channel())
@@ -179,10 +179,10 @@ async def test_timestamps_never_decrease_within_a_commit(story_url: str) -> None
     assert {moment for (moment,) in times} == {START, first}
 
 
-async def test_job_is_not_dated_before_earlier_entries(story_url: str) -> None:
+async def test_job_is_not_dated_before_earlier_entries(pooled_database_url: str) -> None:
     clock = ScriptedClock(START)
-    room = sample_feature.make_tea_room(story_url, {}, clock)
-    callers = World(story_url).simulation.users
+    room = sample_feature.make_tea_room(pooled_database_url, {}, clock)
+    callers = World(pooled_database_url).simulation.users
     try:
         for line in ("/tea house Ceylon", "/tea cup", '/tea boil C-1 "in 1 hour"'):
             await room.engine.handle(callers.make_command_request("ana", line, sample_feature.make_channel()))

@@ -64,8 +64,8 @@ def test_only_one_instance_can_use_a_sqlite_file(tmp_path: Path) -> None:
     other.release_lock()
 
 
-def test_concurrent_startups_create_one_schema(empty_url: str) -> None:
-    databases = [Database(empty_url) for _ in range(4)]
+def test_concurrent_startups_create_one_schema(empty_database_url: str) -> None:
+    databases = [Database(empty_database_url) for _ in range(4)]
     with ThreadPoolExecutor(4) as executor:
         for future in [executor.submit(database.ensure_schema) for database in databases]:
             future.result(20)

@@ -124,9 +124,11 @@ async def test_results_are_returned_after_the_commit(store: Store) -> None:
     assert await read_counter(store, group) == 2
 
 
-async def test_returned_write_is_visible_to_other_connections(depot: StoreFactory, store: Store) -> None:
+async def test_returned_write_is_visible_to_other_connections(
+    store_factory: StoreFactory, store: Store
+) -> None:
     group = await commit_group(store)
-    other = depot.open()
+    other = store_factory.open()
     for number in range(1, 6):
         assert await store.write(lambda tx: increment_counter(tx, group)) == number
         assert await read_counter(other, group) == number
@@ -273,7 +275,7 @@ async def test_broken_connection_is_replaced(store: Store) -> None:
 # Closing
 
 
-async def test_close_finishes_queued_writes(depot: StoreFactory, store: Store) -> None:
+async def test_close_finishes_queued_writes(store_factory: StoreFactory, store: Store) -> None:
     group = await commit_group(store)
     release = await block_writer(store)
     tasks = [
@@ -284,7 +286,7 @@ async def test_close_finishes_queued_writes(depot: StoreFactory, store: Store) -
     threading.Timer(0.05, release).start()
     await asyncio.to_thread(store.close)
     assert await asyncio.gather(*tasks) == [1, 2, 3, 4, 5, 6]
-    assert await read_counter(depot.open(), group) == 6
+    assert await read_counter(store_factory.open(), group) == 6
 
 
 async def test_closed_store_is_unavailable(store: Store) -> None:

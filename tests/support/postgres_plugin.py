@@ -1,6 +1,6 @@
 """Choose the databases that each test runs on, and share one PostgreSQL server between the workers.
 
-A test that needs a database receives the parameter `lane`, which is "sqlite" or "postgresql":
+A test that needs a database receives the parameter `backend`, which is "sqlite" or "postgresql":
 
 - Tests in `tests/storage` run on both.
 - Tests marked `postgres` run on both, and the PostgreSQL run is marked `slow`.
@@ -31,7 +31,7 @@ ALL_ON_POSTGRES = "CONVENOR_ALL_ON_POSTGRES"
 _STORAGE_TESTS = Path(__file__).parents[1] / "storage"
 _FOLDER = pytest.StashKey[Path]()
 _WATCHER = pytest.StashKey[subprocess.Popen[bytes]]()
-_ON_POSTGRES = ("lane", "postgresql")
+_ON_POSTGRES = ("backend", "postgresql")
 """The user property by which a worker tells the controller that a test ran on PostgreSQL."""
 _outcomes: Counter[str] = Counter()
 
@@ -55,26 +55,26 @@ def pytest_configure_node(node: Any) -> None:
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    """Parametrise `lane` with the databases that a test runs on."""
-    if "lane" not in metafunc.fixturenames:
+    """Parametrise `backend` with the databases that a test runs on."""
+    if "backend" not in metafunc.fixturenames:
         return
     test = metafunc.definition
     if test.path.is_relative_to(_STORAGE_TESTS):
-        metafunc.parametrize("lane", ["sqlite", "postgresql"])
+        metafunc.parametrize("backend", ["sqlite", "postgresql"])
     elif test.get_closest_marker("postgres"):
-        metafunc.parametrize("lane", ["sqlite", pytest.param("postgresql", marks=pytest.mark.slow)])
+        metafunc.parametrize("backend", ["sqlite", pytest.param("postgresql", marks=pytest.mark.slow)])
     elif os.environ.get(ALL_ON_POSTGRES) == "1" and not test.get_closest_marker("sqlite"):
-        metafunc.parametrize("lane", ["postgresql"])
+        metafunc.parametrize("backend", ["postgresql"])
     else:
-        metafunc.parametrize("lane", ["sqlite"])
+        metafunc.parametrize("backend", ["sqlite"])
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Tag the tests that run on PostgreSQL."""
     for item in items:
         assert isinstance(item, pytest.Function)
-        lane = item.callspec.params.get("lane") if hasattr(item, "callspec") else None
-        if lane == "postgresql" or "postgres_url" in item.fixturenames:
+        backend = item.callspec.params.get("backend") if hasattr(item, "callspec") else None
+        if backend == "postgresql" or "postgres_url" in item.fixturenames:
             item.user_properties.append(_ON_POSTGRES)
 
 
@@ -94,7 +94,7 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     """Report how many tests ran on which PostgreSQL server."""
     if server := postgres.describe_server(config.stash[_FOLDER]):
-        terminalreporter.write_line(f"PostgreSQL lane: {_outcomes.total()} tests on {server}")
+        terminalreporter.write_line(f"PostgreSQL backend: {_outcomes.total()} tests on {server}")
     if _is_requirement_unmet(config):
         terminalreporter.write_line(f"{REQUIRE_POSTGRES} is set, but no test passed on PostgreSQL.", red=True)
 

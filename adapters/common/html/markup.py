@@ -30,7 +30,7 @@ _SHORT_ID = re.compile(r"[A-Z]-[1-9][0-9]*(?:\.[0-9]+)*")
 _URL = re.compile(r"https?://[^\s<>\"']*[^\s<>\"'.,:;!?)\]}]", re.IGNORECASE)
 
 
-def example(text: str) -> str:
+def render_code_element(text: str) -> str:
     """Render text as an escaped `<code>` element."""
     return f"<code>{escape(text)}</code>"
 
@@ -46,7 +46,7 @@ class HtmlMarkup:
     """The group's URL path, such as `/harmattan`. Short ids link to their pages below it."""
     current_id: str = ""
     """The short id of the entity on the current page, which is not linked to itself."""
-    render_command: Callable[[str], str] = example
+    render_command: Callable[[str], str] = render_code_element
     """Renders text that a chat user would be told to type."""
 
     def render_literal(self, text: str, locale: UserLocale) -> str:

@@ -15,7 +15,7 @@ from urllib.parse import urlencode
 
 from markupsafe import Markup
 
-from adapters.common.html.markup import HtmlMarkup, example
+from adapters.common.html.markup import HtmlMarkup, render_code_element
 from bot.blocks import (
     Block,
     Breakdown,
@@ -114,7 +114,7 @@ class HtmlRenderer:
         """Render a command in running text as a link, or as a button of the page's inline form."""
         resolved = self.resolve_command(line)
         if resolved is None:
-            return example(line)
+            return render_code_element(line)
         if not isinstance(resolved, Button):
             return f"<strong>{self.render_text(resolved)}</strong>"
         label = self.render_text(resolved.label)

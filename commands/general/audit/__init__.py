@@ -18,7 +18,7 @@ feature = Feature[UnitOfWork](
     commands=(Handler(ShowAuditLog, show_audit_log), Handler(VerifyAuditLog, verify_audit_log)),
     messages=(MessageType(audit.RESTORED_KIND, notifications.render_restore_notice),),
     audit={
-        "record.renewed": PublicAuditText(Text("All fingerprints computed anew")),
+        "audit.rehashed": PublicAuditText(Text("All fingerprints computed anew")),
         audit.RESTORED_KIND: PublicAuditText(Text("Restored from a copy: later changes are lost")),
     },
     listeners={EntityMissing: after_restore.explain_missing_entity},

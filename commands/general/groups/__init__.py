@@ -67,10 +67,10 @@ feature = Feature[UnitOfWork](
     ),
     audit={
         "group.created": Text("Group started"),
-        "group.set": Text("Setting changed"),
-        "group.renamed": Text("Stakeholder group renamed"),
-        "group.home": Text("Channels changed"),
-        "group.freed": AnonymousAuditText(Text("Channel freed by an administrator")),
+        "group.setting_changed": Text("Setting changed"),
+        "group.stakeholder_renamed": Text("Stakeholder group renamed"),
+        "group.channels_changed": Text("Channels changed"),
+        "group.channel_released": AnonymousAuditText(Text("Channel freed by an administrator")),
         "group.closed": Text("Group closed"),
     },
 )

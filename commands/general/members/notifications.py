@@ -404,13 +404,13 @@ def _describe_office_change(tx: UnitOfWork, group_id: int, entry: audit.AuditEnt
             )
         case offices.RESIGNED:
             return Text("{name} has resigned. New role: {role}.", name=name, role=role)
-        case "member.released":
+        case "member.term_expired":
             return Text("The term of {name} has ended. New role: {role}.", name=name, role=role)
-        case "member.replaced":
+        case "office.changed_by_vote":
             return Text(
                 "By the vote in {poll}, {name} is now {role}.", poll=Code(facts["poll"]), name=name, role=role
             )
-        case "election.followed":
+        case "election.vacancy_filled":
             return Text("{name} has filled a vacant seat as {role}.", name=name, role=role)
         case _:
             return Text(
@@ -419,7 +419,7 @@ def _describe_office_change(tx: UnitOfWork, group_id: int, entry: audit.AuditEnt
 
 
 def _describe_membership(kind: str, name: Bold, actor: LazyText | None) -> LazyText:
-    if kind == "member.returned":
+    if kind == "member.reinstated":
         return Text("{name} is back in the group and in office.", name=name)
     if kind == "member.removed":
         return Text("{actor} removed {name} from the group and from office.", actor=actor or "", name=name)

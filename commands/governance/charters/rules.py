@@ -191,8 +191,10 @@ def _is_weaker(
         return bool(value > before)
     if name == "turnout":
         # The reduced quorum is Convenor's own addition, so a group may choose it.
-        is_sooner = value.after is not None and (before.after is None or value.after < before.after)
-        return bool(value.share < before.share or 0 < value.few < MIN_VOTERS or is_sooner)
+        is_sooner = value.reduced_after is not None and (
+            before.reduced_after is None or value.reduced_after < before.reduced_after
+        )
+        return bool(value.share < before.share or 0 < value.reduced_quorum < MIN_VOTERS or is_sooner)
     if name in _THRESHOLDS:
         loosened_names = list_loosened(
             {"method": "vote", "threshold": value}, {"method": "vote", "threshold": before}

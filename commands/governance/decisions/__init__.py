@@ -138,24 +138,26 @@ feature = Feature[UnitOfWork](
         "decision.determined": PrivilegedAct(
             lambda n: Plural("{n} outcome declared", "{n} outcomes declared", n=n)
         ),
-        "decision.ruled": PrivilegedAct(lambda n: Plural("{n} appeal decided", "{n} appeals decided", n=n)),
+        "decision.appeal_decided": PrivilegedAct(
+            lambda n: Plural("{n} appeal decided", "{n} appeals decided", n=n)
+        ),
     },
     audit={
         "decision.adopted": PublicAuditText(Text("Decision recorded")),
         "decision.determined": PublicAuditText(Text("Outcome declared")),
         "decision.unopposed": PublicAuditText(Text("Outcome declared by itself")),
         "decision.challenged": PublicAuditText(Text("Outcome challenged")),
-        "decision.answered": PublicAuditText(Text("Challenge answered")),
-        "decision.accepted": PublicAuditText(Text("Answer to a challenge accepted")),
+        "decision.challenge_answered": PublicAuditText(Text("Challenge answered")),
+        "decision.response_accepted": PublicAuditText(Text("Answer to a challenge accepted")),
         "decision.appealed": PublicAuditText(Text("Appeal")),
-        "decision.signed": PublicAuditText(Text("Appeal supported")),
-        "decision.ruled": PublicAuditText(Text("Appeal decided")),
-        "decision.lapsed": PublicAuditText(Text("Appeal closed: too few supported it")),
+        "decision.appeal_supported": PublicAuditText(Text("Appeal supported")),
+        "decision.appeal_decided": PublicAuditText(Text("Appeal decided")),
+        "decision.appeal_lapsed": PublicAuditText(Text("Appeal closed: too few supported it")),
         "decision.superseded": PublicAuditText(Text("Decision replaced")),
         "decision.restored": PublicAuditText(Text("Decision in force again")),
-        "decision.actions-kept": PublicAuditText(Text("Action items of a former decision kept")),
-        "decision.dissented": PublicAuditText(Text("Minority view added")),
-        "decision.scheduled": PublicAuditText(Text("Date of a review")),
-        "decision.reported": PublicAuditText(Text("Progress of a decision")),
+        "decision.action_items_kept": PublicAuditText(Text("Action items of a former decision kept")),
+        "decision.minority_view_added": PublicAuditText(Text("Minority view added")),
+        "decision.review_scheduled": PublicAuditText(Text("Date of a review")),
+        "decision.progress_reported": PublicAuditText(Text("Progress of a decision")),
     },
 )

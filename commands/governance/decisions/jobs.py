@@ -37,6 +37,6 @@ def lapse_appeals(ctx: CommandContext[UnitOfWork], decision: Decision) -> None:
     tx = ctx.tx
     for case in list_current_appeals(tx, decision):
         if case.state == AppealStatus.GATHERING:
-            seq = audit.log_event(ctx, "decision.lapsed", decision, actor=None)
+            seq = audit.log_event(ctx, "decision.appeal_lapsed", decision, actor=None)
             appeals.set_case_status(tx, case.id, AppealStatus.LAPSED, None)
             update_decision_status(ctx, decision, seq)

@@ -255,12 +255,12 @@ class ImplementationHistory:
                     number: done._replace(kind="") if self._get_item_number(number) in answered else done
                     for number, done in ended.items()
                 }
-            elif event.kind == "action.done":
+            elif event.kind == "action.completed":
                 ended.setdefault(event.number, event)
             elif not event.is_reschedule:
                 ended.pop(event.number, None)
                 started.pop(event.number, None)
-                if event.kind != "action.dropped":
+                if event.kind != "action.cancelled":
                     started[event.number] = event
         moves = [event for event in self.events if isinstance(event, ActionItemEvent) and event.is_reschedule]
         still_open = sorted(

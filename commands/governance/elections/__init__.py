@@ -77,23 +77,23 @@ feature = Feature[UnitOfWork](
         hooks.group_page(summaries.render_group_section),
     ),
     privileged_acts={
-        "member.released": PrivilegedAct(
-            lambda n: Plural("{n} term ended", "{n} terms ended", n=n), "member.kept"
+        "member.term_expired": PrivilegedAct(
+            lambda n: Plural("{n} term ended", "{n} terms ended", n=n), "member.term_restored"
         ),
     },
     audit={
-        "election.called": PublicAuditText(Text("Election begun")),
-        "election.stood": PublicAuditText(Text("Somebody stands for election")),
-        "election.withdrew": PublicAuditText(Text("Name taken out of an election")),
-        "election.won": PublicAuditText(Text("Role given after an election")),
-        "election.term-ended": PublicAuditText(Text("Term ended")),
-        "election.asked": Text("Next in the vote asked to follow"),
-        "election.declined": Text("Free place declined"),
-        "election.followed": PublicAuditText(Text("Next in the vote follows")),
-        "election.offer-expired": Text("Offer of a vacant seat expired"),
+        "election.nominations_opened": PublicAuditText(Text("Election begun")),
+        "election.candidate_added": PublicAuditText(Text("Somebody stands for election")),
+        "election.candidate_withdrawn": PublicAuditText(Text("Name taken out of an election")),
+        "election.seat_assigned": PublicAuditText(Text("Role given after an election")),
+        "election.term_ended": PublicAuditText(Text("Term ended")),
+        "election.vacancy_offered": Text("Next in the vote asked to follow"),
+        "election.vacancy_declined": Text("Free place declined"),
+        "election.vacancy_filled": PublicAuditText(Text("Next in the vote follows")),
+        "election.offer_expired": Text("Offer of a vacant seat expired"),
         "election.nominated": AnonymousAuditText(Text("Nomination")),
-        "election.nomination-declined": AnonymousAuditText(Text("Nomination declined")),
-        "member.released": Text("Term ended"),
-        "member.kept": Text("End of a term taken back"),
+        "election.nomination_declined": AnonymousAuditText(Text("Nomination declined")),
+        "member.term_expired": Text("Term ended"),
+        "member.term_restored": Text("End of a term taken back"),
     },
 )

@@ -36,7 +36,7 @@ def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
                 elections.edit_candidate(tx, candidate).status = CandidateStatus.DECLINED
                 poll = lookup.get_latest_poll(tx, election.key)
                 audit.log_event(
-                    ctx, "election.offer-expired", poll, {"participant": candidate.participant}, actor=None
+                    ctx, "election.offer_expired", poll, {"participant": candidate.participant}, actor=None
                 )
         update_offers(ctx, election)
 

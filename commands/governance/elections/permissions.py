@@ -101,7 +101,7 @@ def require_eligible(
 
 def require_nomination_quota(ctx: CommandContext[UnitOfWork]) -> None:
     """Check that the caller has not stood or nominated too often today."""
-    kinds = ("election.stood", "election.nominated")
+    kinds = ("election.candidate_added", "election.nominated")
     spent, _ = ctx.tx.count_recent_entries(ctx.group.id, ctx.membership, kinds, get_quota_start(ctx), ctx.now)
     require_quota(ctx, NOMINATION_QUOTA, used=spent)
 

@@ -22,17 +22,17 @@ MAX_EVENTS: Final = 100
 
 
 class LiaisonEventKind(StrEnum):
-    """The kind of an event in a request's history. Each is also an audit kind, such as `request.asked`."""
+    """The kind of an event in a request's history. Each is also an audit kind, such as `liaison.sent`."""
 
-    SENT = "asked"
+    SENT = "sent"
     OFFERED = "offered"
-    CLAIMED = "taken"
-    RESCHEDULED = "moved"
+    CLAIMED = "claimed"
+    RESCHEDULED = "rescheduled"
     CONSULTED = "consulted"
-    CONSULTATION_CANCELED = "called-off"
-    REFERRED = "passed"
-    INTERIM_RESPONSE = "reported"
-    RESPONDED = "answered"
+    CONSULTATION_CANCELED = "consultation_cancelled"
+    REFERRED = "referred"
+    INTERIM_RESPONSE = "progress_reported"
+    RESPONDED = "responded"
     DISPUTED = "disputed"
     ACCEPTED = "accepted"
     DECLINED = "declined"

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-NOTE_ADDED_KIND = "meeting.noted"
-NOTE_STRUCK_KIND = "meeting.struck"
-NOTE_RESTORED_KIND = "meeting.restored"
-ITEM_TAKEN_UP_KIND = "meeting.moved"
-FLOOR_GIVEN_KIND = "meeting.spoke"
-ADJOURNED_KIND = "meeting.ended"
+NOTE_ADDED_KIND = "meeting.note_added"
+NOTE_STRUCK_KIND = "meeting.note_removed"
+NOTE_RESTORED_KIND = "meeting.note_restored"
+ITEM_TAKEN_UP_KIND = "meeting.agenda_item_started"
+FLOOR_GIVEN_KIND = "meeting.speaker_called"
+ADJOURNED_KIND = "meeting.adjourned"

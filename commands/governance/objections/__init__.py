@@ -142,15 +142,15 @@ feature = Feature[UnitOfWork](
             {
                 "objection.raised": summaries.make_minutes_hook(cards.format_raised_line),
                 mailing_lists.EMAILED_KIND: summaries.make_minutes_hook(cards.format_raised_line),
-                "objection.answered": summaries.make_minutes_hook(cards.format_response_line),
-                "objection.accepted": summaries.make_minutes_hook(cards.format_resolved_line),
-                "objection.ruled": summaries.make_minutes_hook(cards.format_overruled_line),
+                "objection.responded": summaries.make_minutes_hook(cards.format_response_line),
+                "objection.resolved": summaries.make_minutes_hook(cards.format_resolved_line),
+                "objection.overruled": summaries.make_minutes_hook(cards.format_overruled_line),
             }
         ),
         hooks.stakeholder_shares(summaries.list_stakeholder_shares),
     ),
     privileged_acts={
-        "objection.ruled": PrivilegedAct(
+        "objection.overruled": PrivilegedAct(
             lambda n: Plural("{n} objection overruled", "{n} objections overruled", n=n), "objection.restored"
         ),
         "objection.hidden": PrivilegedAct(
@@ -160,17 +160,17 @@ feature = Feature[UnitOfWork](
     },
     audit={
         "objection.raised": PublicAuditText(Text("Objection raised")),
-        "objection.reworded": PublicAuditText(Text("Objection reworded")),
+        "objection.edited": PublicAuditText(Text("Objection reworded")),
         mailing_lists.EMAILED_KIND: PublicAuditText(Text("Comment by e-mail, not confirmed")),
         "objection.confirmed": PublicAuditText(Text("Comment confirmed")),
-        "objection.signed": PublicAuditText(Text("Objection supported")),
-        "objection.unsigned": PublicAuditText(Text("Support of an objection taken back")),
-        "objection.answered": PublicAuditText(Text("Objection answered")),
+        "objection.supported": PublicAuditText(Text("Objection supported")),
+        "objection.support_withdrawn": PublicAuditText(Text("Support of an objection taken back")),
+        "objection.responded": PublicAuditText(Text("Objection answered")),
         "objection.hidden": PublicAuditText(Text("Comment hidden")),
-        "objection.accepted": PublicAuditText(Text("Objection resolved")),
-        "objection.kept": PublicAuditText(Text("Objection kept after its answer")),
-        "objection.treated": PublicAuditText(Text("Comment treated as an objection")),
-        "objection.ruled": PublicAuditText(Text("Objection overruled")),
+        "objection.resolved": PublicAuditText(Text("Objection resolved")),
+        "objection.maintained": PublicAuditText(Text("Objection kept after its answer")),
+        "objection.escalated": PublicAuditText(Text("Comment treated as an objection")),
+        "objection.overruled": PublicAuditText(Text("Objection overruled")),
         "objection.voided": PublicAuditText(Text("Objection of an outsider taken out")),
         "objection.restored": PublicAuditText(Text("Objection stands again")),
         "objection.withdrawn": PublicAuditText(Text("Objection withdrawn")),

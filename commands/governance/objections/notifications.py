@@ -82,7 +82,7 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     for objection in objections.list_resolved_by(
         tx, person_id, ResponseDisposition.CHANGES.value, MAX_ITEMS_PER_KIND
     ):
-        edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll_short_id, "poll.amended")
+        edited = audit.find_latest_of_kind(tx, objection.group_id, objection.poll_short_id, "poll.edited")
         if edited is None or edited.seq < objection.response_seq:
             yield cards.render_edit_request(objection)
     yield from map(

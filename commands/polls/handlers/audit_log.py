@@ -16,24 +16,22 @@ from storage.polls.states import PollChangeKind
 from storage.session import UnitOfWork
 
 _KINDS_AFFECTING_ITEMS = frozenset(
-    f"poll.{change}"
-    for change in (
-        "admitted",
-        "amended",
-        "back",
-        "came",
-        "extended",
-        "gone",
-        "joined",
-        "put-off",
-        "recounted",
-        "recused",
-        "as-before",
-        "renewed",
-        "reopened",
-        "returned",
-        "spoke",
-    )
+    {
+        "poll.voters_admitted",
+        "poll.edited",
+        "poll.voter_returned",
+        "poll.extended",
+        "poll.voter_departed",
+        "poll.voters_merged",
+        "poll.postponed",
+        "poll.recounted",
+        "poll.recused",
+        "poll.deadline_restored",
+        "poll.restarted",
+        "poll.reopened",
+        "poll.alternate_revoked",
+        "poll.stakeholder_changed",
+    }
 )
 """Audit kinds that change the deadline or the roll, after which items are synchronised with their parent."""
 

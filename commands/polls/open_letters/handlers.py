@@ -77,7 +77,7 @@ def sign_letter(ctx: CommandContext[UnitOfWork], command: SignLetter) -> Reply:
         if number is None or before is None:
             return Reply.from_text(Text("You have not signed this letter, so you need not take it back."))
         signatures.delete_signature(tx, poll.id, number)
-        audit.log_event(ctx, "poll.unsigned", poll, actor=number)
+        audit.log_event(ctx, "poll.signature_withdrawn", poll, actor=number)
         outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
         return Reply(
             views.render_signature_withdrawn(
@@ -162,7 +162,7 @@ def restore_signatures(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, 
         "participants": [signature["participant"] for signature in undo_data["signatures"]],
         "struck": undo_data.get("seq", 0),
     }
-    audit.log_event(ctx, "poll.signature-restored", poll, facts)
+    audit.log_event(ctx, "poll.signature_restored", poll, facts)
     outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
     return Reply.from_text(Text("The signature is on the letter again."))
 
@@ -177,7 +177,9 @@ def remove_signature(ctx: CommandContext[UnitOfWork], command: RemoveSignature) 
     before = [tx.get_one(Signature, (poll.id, number)).model_dump() for number in signers]
     for number in signers:
         signatures.delete_signature(tx, poll.id, number)
-    seq = audit.log_event(ctx, "poll.struck", poll, {"participants": [*signers]}, reason=command.reason)
+    seq = audit.log_event(
+        ctx, "poll.signature_removed", poll, {"participants": [*signers]}, reason=command.reason
+    )
     outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
     change_notices.add_change_notice(
         ctx, seq, poll.question, notifications.list_person_ids(tx, poll.group_id, signers)
@@ -196,7 +198,12 @@ def verify_signature(ctx: CommandContext[UnitOfWork], command: VerifySignature) 
     require_change({bool(signature.confirmed_by) for signature in matches}, {not ctx.is_undo})
     for signature in matches:
         signature.confirmed_by = 0 if ctx.is_undo else ctx.membership.number
-    audit.log_event(ctx, "poll.unconfirmed" if ctx.is_undo else "poll.confirmed", poll, organisation=name)
+    audit.log_event(
+        ctx,
+        "poll.signature_unverified" if ctx.is_undo else "poll.signature_verified",
+        poll,
+        organisation=name,
+    )
     outbox.refresh_cards(tx, CARD_MESSAGE, poll.key)
     return (
         Reply.from_text(with_badge(name, Text("not confirmed")))

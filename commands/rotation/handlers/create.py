@@ -99,7 +99,7 @@ def create_rotation(ctx: CommandContext[UnitOfWork], command: CreateRotation) ->
     tx.save(rotation)
     audit.log_event(
         ctx,
-        "rota.created",
+        "rotation.created",
         rotation,
         {
             "role": rotation.role,
@@ -261,7 +261,7 @@ def end_rotation(ctx: CommandContext[UnitOfWork], command: EndRotation) -> Reply
         raise undo_expired_error(
             Text("Somebody has answered."), views.make_end_button(rotation.group_id, rotation.key)
         )
-    audit_seq = audit.log_event(ctx, "rota.ended", rotation, reason=command.reason)
+    audit_seq = audit.log_event(ctx, "rotation.ended", rotation, reason=command.reason)
     rotation.ended = True
     for turn in all_turns:
         if turn.is_upcoming:
@@ -311,7 +311,7 @@ def resume_rotation(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any
     ):
         raise undo_conflict_error()
     rotation.ended = False
-    audit.log_event(ctx, "rota.resumed", rotation)
+    audit.log_event(ctx, "rotation.resumed", rotation)
     for turn_id, state, ends_at in undo_data["turns"]:
         row = turns.edit_turn(tx, turn_id, ctx.now)
         row.state, row.ends_at = TurnStatus(state), datetime.fromisoformat(ends_at)

@@ -48,7 +48,7 @@ def draw_rotation_order(ctx: CommandContext[UnitOfWork], command: DrawOrder) -> 
         drawn = apply_affiliation_limit(
             rotation, [pool[position - 1] for position in draw_order(values, len(pool))]
         )
-        audit.log_event(ctx, "rota.drawn", rotation, {"values": list(values), "order": list(drawn)})
+        audit.log_event(ctx, "rotation.drawn", rotation, {"values": list(values), "order": list(drawn)})
         rotation.draw_values, rotation.drawn_order = "\n".join(values), format_numbers(drawn)
         update_turns(ctx, rotation.id)
     else:
@@ -67,7 +67,7 @@ def draw_rotation_order(ctx: CommandContext[UnitOfWork], command: DrawOrder) -> 
                 "per_organisation": limit,
                 "organisations": [[*affiliated] for affiliated in affiliations],
             }
-        audit.log_event(ctx, "rota.draw_announced", rotation, facts)
+        audit.log_event(ctx, "rotation.draw_announced", rotation, facts)
         # The order of an earlier draw applies until this one is complete.
         rotation.draw_pool, rotation.draw_sources, rotation.draw_values = (
             format_numbers(pool),

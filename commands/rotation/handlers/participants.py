@@ -118,7 +118,7 @@ def set_rotation_opt_out(ctx: CommandContext[UnitOfWork], command: OptOutOfRotat
         raise CommandError(
             Text("You take part already.") if command.back else Text("You take no turns in this rotation.")
         )
-    kind = "rota.returned" if command.back else "rota.left"
+    kind = "rotation.opted_in" if command.back else "rotation.opted_out"
     audit_seq = audit.log_event(ctx, kind, rotation, {"participant": member.number})
     change_notices.add_change_notice(
         ctx, audit_seq, rotation.role, notifications.list_person_ids(tx, rotation.group_id, [member.number])

@@ -308,7 +308,7 @@ def _apply_assignment(ctx: CommandContext[UnitOfWork], turn: Turn, assignment: P
             "starts": audit_chain.format_timestamp(turn.starts_at),
             "holders": list(new_numbers),
         }
-        audit.log_event(ctx, "turn.given", turn, {**facts, "deputy": assignment.backup}, actor=None)
+        audit.log_event(ctx, "turn.assigned", turn, {**facts, "deputy": assignment.backup}, actor=None)
         outbox.schedule_job(
             tx, OFFER_JOB, turn.key, get_backup_request_time(turn.starts_at, now, turn.timezone)
         )

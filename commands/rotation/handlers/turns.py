@@ -69,7 +69,7 @@ def confirm_turn(ctx: CommandContext[UnitOfWork], command: ConfirmTurn) -> Reply
     if kind is not TurnQuestion.OWN:
         _take_over(ctx, turn, kind)
     elif (holder := turn.find_holder(ctx.membership.number)) and holder.state != AssigneeStatus.CONFIRMED:
-        audit.log_event(ctx, "turn.confirmed", turn)
+        audit.log_event(ctx, "turn.accepted", turn)
         lock_in_holders(ctx, turn)
         turns.set_assignment_status(ctx.tx, holder.id, AssigneeStatus.CONFIRMED, ctx.now)
     if turn.state == TurnStatus.RUNNING:
@@ -88,7 +88,7 @@ def _take_over(ctx: CommandContext[UnitOfWork], turn: Turn, kind: TurnQuestion) 
     member = get_pool_member(ctx, turn.rotation_id, number)
     replaced = list_replaceable_holders(turn, ctx.now) if is_backup else turn.holders
     former = next((holder for holder in replaced if holder.state != AssigneeStatus.CONFIRMED), None)
-    audit.log_event(ctx, "turn.taken", turn, {"was": former.participant if former else 0, "now": number})
+    audit.log_event(ctx, "turn.taken_over", turn, {"was": former.participant if former else 0, "now": number})
     if former is not None:
         did_not_answer = is_backup and former.state == AssigneeStatus.ASKED
         turns.release_assignee(

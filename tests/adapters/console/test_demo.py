@@ -19,8 +19,8 @@ from tests.support.program import run_convenor
 
 
 @pytest.mark.parametrize("language", ["en", "fr"])
-async def test_every_step_succeeds_and_produces_its_excerpts(story_url: str, language: str) -> None:
-    world = World(story_url)
+async def test_every_step_succeeds_and_produces_its_excerpts(pooled_database_url: str, language: str) -> None:
+    world = World(pooled_database_url)
     simulation = Simulation(
         world.simulation.build, VirtualClock(DEMO_START_TIME), users=ConsoleUsers(locale=language)
     )
@@ -37,14 +37,14 @@ async def test_every_step_succeeds_and_produces_its_excerpts(story_url: str, lan
     assert simulation.clock.now() - DEMO_START_TIME >= timedelta(days=28)
 
 
-async def test_demo_lasts_about_a_minute_and_fits_78_columns(story_url: str) -> None:
+async def test_demo_lasts_about_a_minute_and_fits_78_columns(pooled_database_url: str) -> None:
     pauses: list[float] = []
     output: list[str] = []
 
     async def sleep(seconds: float) -> None:
         pauses.append(seconds)
 
-    build = World(story_url).simulation.build
+    build = World(pooled_database_url).simulation.build
     await run_demo(build, VirtualClock(DEMO_START_TIME), output.append, pauses=True, bold=False, sleep=sleep)
     assert 45 < sum(pauses) < 80
     lines = "".join(output).split("\n")

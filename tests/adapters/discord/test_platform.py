@@ -206,9 +206,9 @@ def _reject_route(method: str, path: str, serve: Any) -> None:
     ],
 )
 async def test_fatal_close_code_is_reported_until_reconnected(
-    discord: FakeDiscord, story_url: str, code: int, expected: str
+    discord: FakeDiscord, pooled_database_url: str, code: int, expected: str
 ) -> None:
-    app = build_app(story_url, {}, clock=OffsetClock())
+    app = build_app(pooled_database_url, {}, clock=OffsetClock())
     readiness_checks: dict[str, Callable[[], Awaitable[str]]] = {}
     services = Services(
         engine=app.engine,
@@ -229,27 +229,31 @@ async def test_fatal_close_code_is_reported_until_reconnected(
     await app.close()
 
 
-async def test_bot_reconnects_after_temporary_close_codes(discord: FakeDiscord, story_url: str) -> None:
+async def test_bot_reconnects_after_temporary_close_codes(
+    discord: FakeDiscord, pooled_database_url: str
+) -> None:
     discord.close_codes = [1000, 4000, 4007, 4009]
-    await assert_connects_and_responds(discord, story_url, 5)
+    await assert_connects_and_responds(discord, pooled_database_url, 5)
 
 
 @pytest.mark.slow
-async def test_delayed_command_sync_does_not_block_interactions(discord: FakeDiscord, story_url: str) -> None:
+async def test_delayed_command_sync_does_not_block_interactions(
+    discord: FakeDiscord, pooled_database_url: str
+) -> None:
     """Discord limits command updates per day, and may have an outage."""
     limited = {"message": "You are being rate limited.", "retry_after": 1.5, "global": False}
     discord.faults += [
         InjectedFault("/applications", 429, headers={"Via": "1.1 google"}, body=limited, method="PUT"),
         InjectedFault("/applications", 503, body={"message": "no", "code": 0}, method="PUT"),
     ]
-    await assert_connects_and_responds(discord, story_url, 1, sync_count=3)
+    await assert_connects_and_responds(discord, pooled_database_url, 1, sync_count=3)
     assert discord.commands
 
 
 async def test_rejected_command_sync_does_not_stop_bot(
-    discord: FakeDiscord, story_url: str, caplog: pytest.LogCaptureFixture
+    discord: FakeDiscord, pooled_database_url: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     refused = {"message": "Invalid Form Body", "code": 50035}
     discord.faults.append(InjectedFault("/applications", 400, body=refused, method="PUT"))
-    await assert_connects_and_responds(discord, story_url, 1)
+    await assert_connects_and_responds(discord, pooled_database_url, 1)
     assert "commands refused" in caplog.text

@@ -13,14 +13,14 @@ from tests.adapters.slack.harness import attach_rig
 from tests.adapters.slack.users import add_slack_user
 
 
-async def test_linked_account_votes_from_both_platforms(story_url: str) -> None:
+async def test_linked_account_votes_from_both_platforms(pooled_database_url: str) -> None:
     discord, slack = FakeDiscord(), FakeSlack()
     await discord.start()
     await slack.start()
     workspaces = WorkspaceRegistry(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
     gateways: dict[str, Gateway] = {"slack": SlackGateway(workspaces, RateLimiter(0.0))}
-    discord_bot = DiscordHarness(discord, story_url, InMemoryVault(), FixedStartClock(), gateways)
+    discord_bot = DiscordHarness(discord, pooled_database_url, InMemoryVault(), FixedStartClock(), gateways)
     await discord_bot.start()
     assert discord_bot.app is not None
     async with attach_rig(slack, workspaces, discord_bot.app) as rig:

@@ -285,10 +285,10 @@ async def test_coordinator_is_warned_of_possible_duplicate_applicants(site: Site
 
 
 async def test_open_server_limits_new_addresses_per_day(
-    story_url: str,
+    pooled_database_url: str,
 ) -> None:
     """Other groups have nearly exhausted the quota. Deferred invitations are sent the next day."""
-    async with open_site(story_url, CONVENOR_START="everybody") as site:
+    async with open_site(pooled_database_url, CONVENOR_START="everybody") as site:
         world, ana = site.world, await create_inviting_group(site)
         for quota in (EmailQuota.NEW_GROUPS, EmailQuota.LINKS):
             spend = partial(

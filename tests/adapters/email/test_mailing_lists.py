@@ -18,8 +18,8 @@ SECOND_COMMENT = "No other document says it for a repeat that is lost, too."
 QUESTION = "Publish draft-ietf-tcpm-rack-13 as a standard?"
 
 
-async def test_vote_on_the_list_requires_confirmation(story_url: str) -> None:
-    async with open_mail_server(story_url) as office:
+async def test_vote_on_the_list_requires_confirmation(pooled_database_url: str) -> None:
+    async with open_mail_server(pooled_database_url) as office:
         mailing_list, ana = FakeMailingList(office), await create_inviting_group(office.site, question="")
         await add_mailing_list(mailing_list, ana)
         await send_invitations(office.site, ana)
@@ -41,13 +41,13 @@ async def test_vote_on_the_list_requires_confirmation(story_url: str) -> None:
 
 
 @pytest.mark.parametrize("rewrites_from", [False, True])
-async def test_ietf_last_call_runs_on_a_mailing_list(story_url: str, rewrites_from: bool) -> None:
+async def test_ietf_last_call_runs_on_a_mailing_list(pooled_database_url: str, rewrites_from: bool) -> None:
     """Replay the last call of draft-ietf-tcpm-rack-13 from the public archive, with names and wording changed.
 
     The two-week call opened on 16 November 2020. An outsider raised an issue late, on 4 December, and again
     three days later. On 15 December the response was that the text would change. It became RFC 8985.
     """
-    async with open_mail_server(story_url) as office:
+    async with open_mail_server(pooled_database_url) as office:
         world, mailing_list = office.site.world, FakeMailingList(office, rewrites_from=rewrites_from)
         ana, ben = world.get_actors("ana", "ben")
         for line in (

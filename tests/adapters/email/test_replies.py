@@ -43,8 +43,8 @@ OTHER_ADDRESS = "k@elsewhere.example"
 
 
 @pytest.fixture
-async def office(story_url: str) -> AsyncIterator[MailServer]:
-    async with open_mail_server(story_url) as office:
+async def office(pooled_database_url: str) -> AsyncIterator[MailServer]:
+    async with open_mail_server(pooled_database_url) as office:
         yield office
 
 

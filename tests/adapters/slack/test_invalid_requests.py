@@ -221,7 +221,7 @@ async def test_rejected_token_fails_readiness_until_it_is_accepted(
     await bot.wait_until_connected()
 
 
-async def test_startup_retries_until_slack_is_reachable(slack: FakeSlack, story_url: str) -> None:
+async def test_startup_retries_until_slack_is_reachable(slack: FakeSlack, pooled_database_url: str) -> None:
     faults = (
         InjectedFault(503),
         InjectedFault(200, "internal_error"),
@@ -237,7 +237,7 @@ async def test_startup_retries_until_slack_is_reachable(slack: FakeSlack, story_
     }
     settings = Settings(**env)
     platform = SlackPlatform(settings, get_command_signatures(), SystemClock(), backoff_seconds=(0.01, 0.02))
-    app = build_app(story_url, {"slack": platform.gateway})
+    app = build_app(pooled_database_url, {"slack": platform.gateway})
     readiness_checks: dict[str, Callable[[], Awaitable[str]]] = {}
     services = Services(
         engine=app.engine,

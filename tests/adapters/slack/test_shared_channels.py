@@ -40,12 +40,14 @@ class ExternalUser(SlackUser):
 
 
 @asynccontextmanager
-async def open_rig_for_teams(slack: FakeSlack, story_url: str, *teams: str) -> AsyncIterator[SlackRig]:
+async def open_rig_for_teams(
+    slack: FakeSlack, pooled_database_url: str, *teams: str
+) -> AsyncIterator[SlackRig]:
     async def find(team: str) -> Installation | None:
         return Installation(team, BOT_TOKEN, "U0CONVENOR", "B0CONVENOR") if team in teams else None
 
     workspaces = WorkspaceRegistry(f"{slack.address}/api", None, find)
-    app = build_app(story_url, {"slack": SlackGateway(workspaces, RateLimiter(0.0))})
+    app = build_app(pooled_database_url, {"slack": SlackGateway(workspaces, RateLimiter(0.0))})
     async with attach_rig(slack, workspaces, app) as rig:
         yield rig
     await app.close()
@@ -54,9 +56,9 @@ async def open_rig_for_teams(slack: FakeSlack, story_url: str, *teams: str) -> A
 
 @pytest.mark.parametrize("teams", [(TEAM,), (TEAM, PARTNER)])
 async def test_external_user_joins_as_one_member(
-    slack: FakeSlack, story_url: str, teams: tuple[str, ...]
+    slack: FakeSlack, pooled_database_url: str, teams: tuple[str, ...]
 ) -> None:
-    async with open_rig_for_teams(slack, story_url, *teams) as rig:
+    async with open_rig_for_teams(slack, pooled_database_url, *teams) as rig:
         ana, fay = add_slack_user(slack, rig.deliver, "ana"), add_slack_user(slack, rig.deliver, "fay")
         fay = ExternalUser(slack, rig.deliver, fay.id, fay.name)
         slack.users[fay.id] |= {"team_id": PARTNER, "is_stranger": True}

@@ -180,10 +180,10 @@ async def test_only_existing_members_can_create_groups(site: Site) -> None:
     assert "Nobody has joined 3 of your groups yet." in (await kaja.get("/start")).visible_text
 
 
-async def test_group_creation_pages_are_accessible(story_url: str, browser: Browser) -> None:
+async def test_group_creation_pages_are_accessible(pooled_database_url: str, browser: Browser) -> None:
     """Axe reports no violations, and nothing overflows a small phone screen."""
     async with (
-        open_site(story_url, CONVENOR_START="everybody") as site,
+        open_site(pooled_database_url, CONVENOR_START="everybody") as site,
         browser.open_page(width=320, dark=True) as page,
     ):
 

@@ -8,8 +8,8 @@ from tests.support.scenarios.web_members import create_web_group
 from tests.support.site import Site, get_email_link, get_email_text
 
 
-async def test_reply_is_not_counted_after_translation_is_edited(story_url: str) -> None:
-    async with open_mail_server(story_url) as office:
+async def test_reply_is_not_counted_after_translation_is_edited(pooled_database_url: str) -> None:
+    async with open_mail_server(pooled_database_url) as office:
         ana = await create_inviting_group(office.site, "")
         assert (await ana.send("/settings english")).ok
         assert (await ana.send("/group set language:fr")).ok

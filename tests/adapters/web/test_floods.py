@@ -163,10 +163,10 @@ async def test_undecodable_header_is_ignored(site: Site) -> None:
 
 
 async def test_untrusted_proxy_is_reported_and_not_rate_limited(
-    story_url: str, caplog: pytest.LogCaptureFixture
+    pooled_database_url: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     """All clients behind it share one address, so a limit on it would let one of them block everyone."""
-    async with open_site(story_url) as site:
+    async with open_site(pooled_database_url) as site:
         await create_web_group(site)
         settings = Settings.model_validate({"CONVENOR_WEB_PORT": site.database_url.rpartition(":")[2]})
         assert not await check_untrusted_proxy(settings)

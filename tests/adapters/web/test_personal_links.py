@@ -73,8 +73,8 @@ async def test_internationalized_domain_is_accepted(site: Site) -> None:
 
 
 @pytest.mark.parametrize("supports_utf8", [True, False])
-async def test_non_ascii_local_part_requires_smtputf8(supports_utf8: bool, story_url: str) -> None:
-    async with open_site(story_url, supports_utf8) as site:
+async def test_non_ascii_local_part_requires_smtputf8(supports_utf8: bool, pooled_database_url: str) -> None:
+    async with open_site(pooled_database_url, supports_utf8) as site:
         await create_web_group(site)
         result_page = await submit_join_form(site, site.make_client(), "амина@пример.рф")
         letters = site.mail_server.take_emails()
@@ -111,8 +111,8 @@ async def test_invalid_email_address_is_rejected(site: Site) -> None:
 
 
 @pytest.mark.parametrize("missing", ["CONVENOR_SECRET_KEY", "CONVENOR_SMTP_URL"])
-async def test_without_email_pages_offer_sign_in_by_code(missing: str, story_url: str) -> None:
-    async with open_site(story_url, **{missing: ""}) as site:
+async def test_without_email_pages_offer_sign_in_by_code(missing: str, pooled_database_url: str) -> None:
+    async with open_site(pooled_database_url, **{missing: ""}) as site:
         await create_web_group(site)
         assert (await site.world.get_actor("ana").send('/poll open "Tea?" closes:"in 5 days"')).ok
         for address in ("/harmattan", "/harmattan/P-1"):

@@ -52,8 +52,8 @@ async def test_local_url_blocks_invitations(url: str) -> None:
     assert is_trial == bool(url), "with a program that catches e-mail, where somebody chose the address"
 
 
-async def test_missing_public_url_is_reported_before_any_input(story_url: str) -> None:
-    async with open_site(story_url, CONVENOR_WEB_URL="") as site:
+async def test_missing_public_url_is_reported_before_any_input(pooled_database_url: str) -> None:
+    async with open_site(pooled_database_url, CONVENOR_WEB_URL="") as site:
         visitor = site.make_client()
         for address in ("/start", "/in/" + make_first_group_url(site.platform.links).partition("/in/")[2]):
             page = await visitor.get(address)
@@ -73,8 +73,10 @@ async def test_missing_public_url_is_reported_before_any_input(story_url: str) -
         assert "Set CONVENOR_WEB_URL" in findings["address"].remedy
 
 
-async def test_external_request_verifies_public_url(story_url: str) -> None:
-    async with open_site(story_url, CONVENOR_WEB_URL=PUBLIC_URL, CONVENOR_TRUSTED_PROXY="127.0.0.1") as site:
+async def test_external_request_verifies_public_url(pooled_database_url: str) -> None:
+    async with open_site(
+        pooled_database_url, CONVENOR_WEB_URL=PUBLIC_URL, CONVENOR_TRUSTED_PROXY="127.0.0.1"
+    ) as site:
         visitor, ana = site.make_client(), await create_inviting_group(site)
         public_host, external_client = {"Host": "decisions.invalid"}, {"X-Forwarded-For": "93.184.216.34"}
         for headers in ({}, public_host, external_client, {**public_host, "X-Forwarded-For": "192.168.1.20"}):
@@ -88,9 +90,9 @@ async def test_external_request_verifies_public_url(story_url: str) -> None:
         assert get_email_link(site.mail_server.take_emails()[0]).startswith(f"{PUBLIC_URL}/in/")
 
 
-async def test_check_warns_about_unresponsive_public_url(story_url: str) -> None:
+async def test_check_warns_about_unresponsive_public_url(pooled_database_url: str) -> None:
     url = f"https://127.1:{get_free_port()}"  # A loopback address that looks like a host name.
-    async with open_site(story_url, CONVENOR_WEB_URL=url) as site:
+    async with open_site(pooled_database_url, CONVENOR_WEB_URL=url) as site:
         site.platform.links.unreachable_reason = None
         (finding,) = (result for result in await site.email.check(()) if result.subject == "address")
         assert finding.is_inconclusive

@@ -20,10 +20,10 @@ BYPASS_CACHE = {"Accept-Language": "en"}
 
 
 async def test_guest_comments_are_escaped_rate_limited_and_purged(
-    story_url: str, monkeypatch: pytest.MonkeyPatch
+    pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(private, "MAX_NEWCOMERS_PER_DAY", 5)
-    async with open_site(story_url) as site:
+    async with open_site(pooled_database_url) as site:
         ana = site.world.get_actor("ana")
         await create_web_group(site)
         reply = await ana.send(

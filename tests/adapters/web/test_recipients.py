@@ -48,7 +48,7 @@ async def test_recipients_are_paused_until_a_coordinator_resumes_them(
     emails = await collect_emails(site)
     assert emails.keys() == {LIST, BOARD}
     assert "Green tea?" not in emails[LIST]["Subject"], "a mailing list does not get what it missed"
-    assert [event["type"] for event in receiver.take_payloads()] == ["decision.made"], (
+    assert [event["type"] for event in receiver.take_payloads()] == ["decision.created"], (
         "the missed event follows"
     )
     assert "Should it continue?" not in (await ana.send("/inbox")).text

@@ -19,8 +19,8 @@ WARNING = "In 30 days I erase your name"
 
 
 @pytest.fixture
-async def host(story_url: str) -> AsyncIterator[Site]:
-    async with open_site(story_url, CONVENOR_FORGET="30 days") as site:
+async def host(pooled_database_url: str) -> AsyncIterator[Site]:
+    async with open_site(pooled_database_url, CONVENOR_FORGET="30 days") as site:
         yield site
 
 

@@ -259,7 +259,7 @@ async def test_attached_address_can_vote_in_recall_after_14_days(site: Site, day
 async def test_audit_log_records_who_created_a_link(site: Site) -> None:
     await make_link_for_kofi((await make_group(site)).ana)
     entries = await site.world.read_db(lambda tx: list(audit.iter_entries(tx, 1, 0)))
-    assert [entry.actor for entry in entries if entry.kind == "member.linked"] == [1]
+    assert [entry.actor for entry in entries if entry.kind == "member.link_issued"] == [1]
     assert "Kofi" in (await send_ok(site.world.get_actor("ben"), "/record show")).text
 
 
@@ -596,8 +596,10 @@ async def test_session_from_invitation_has_coordinator_permissions(site: Site) -
     )
 
 
-async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(story_url: str) -> None:
-    async with open_mail_server(story_url) as office:
+async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(
+    pooled_database_url: str,
+) -> None:
+    async with open_mail_server(pooled_database_url) as office:
         site, ana = office.site, await create_inviting_group(office.site)
         _, emails = await send_invitations(site, ana)
         await office.send_reply(emails[KAJA], "yes")
@@ -662,8 +664,8 @@ async def test_the_button_after_joining_asks_for_the_invited_address(site: Site)
 # Invitations
 
 
-async def test_daily_invitation_limit_applies_per_person_across_groups(story_url: str) -> None:
-    async with open_site(story_url, CONVENOR_START="everybody") as site:
+async def test_daily_invitation_limit_applies_per_person_across_groups(pooled_database_url: str) -> None:
+    async with open_site(pooled_database_url, CONVENOR_START="everybody") as site:
         ana, ben = site.world.get_actors("ana", "ben")
 
         async def invite(actor: Actor, group: str) -> str:

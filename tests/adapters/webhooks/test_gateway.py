@@ -46,7 +46,7 @@ async def test_decision_lifecycle_sends_signed_events(allowing: Site, receiver: 
     )
     assert b"own reasons" not in body
     (event,) = receiver.take_payloads()
-    assert (event["type"], event["data"]["adopted"]) == ("decision.made", True)
+    assert (event["type"], event["data"]["adopted"]) == ("decision.created", True)
     feed = (await allowing.make_client().get("/tea/decisions.atom")).text
     for name in ("id", "title", "updated", "summary"):
         assert f"<{name}>{event['data'][name]}</{name}>" in feed
@@ -61,10 +61,10 @@ async def test_decision_lifecycle_sends_signed_events(allowing: Site, receiver: 
     await adopt_proposal(people, "Black tea?", "P-3")
     assert (await ana.send("/decision supersede D-2 D-3")).ok
     assert [(item["type"], item["data"]["decision"]) for item in receiver.take_payloads()] == [
-        ("decision.changed", "D-2"),
-        ("decision.carried_out", "D-2"),
-        ("decision.made", "D-3"),
-        ("decision.changed", "D-2"),
+        ("decision.updated", "D-2"),
+        ("decision.implemented", "D-2"),
+        ("decision.created", "D-3"),
+        ("decision.updated", "D-2"),
     ]
     texts = [added.get_post(), *[(await ben.send(line)).text for line in ("/webhook", "/record show")]]
     assert not any("s3cret" in text or secret in text for text in texts)
@@ -84,7 +84,7 @@ async def test_a_partly_implemented_decision_is_not_reported_as_carried_out(
     await allowing.world.advance(days=8)
     await ana.send('/decision status D-1 "done = 1 | stopped = 2"')
     _, changed = receiver.take_payloads()
-    assert (changed["type"], changed["data"]["progress"]) == ("decision.changed", "partly-implemented")
+    assert (changed["type"], changed["data"]["progress"]) == ("decision.updated", "partly-implemented")
     assert changed["text"].startswith("Tea: D-1 Tell ‹!channel› and @\u200beveryone?")
 
 
@@ -101,9 +101,9 @@ async def test_multipart_decision_sends_one_event_per_change(
         assert (await ana.send(line)).ok
     created, changed, implemented = receiver.take_payloads()
     assert (created["type"], created["data"]["link"], implemented["type"]) == (
-        "decision.made",
+        "decision.created",
         None,
-        "decision.carried_out",
+        "decision.implemented",
     )
     assert changed["data"]["parts"] == {"1": "done", "2": "done", "3": "not-started"}
 

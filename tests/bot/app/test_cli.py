@@ -187,11 +187,11 @@ def test_locked_database_is_reported(tmp_path: Path) -> None:
 
     commands = ("console", "migrate")
     databases = [Database(f"sqlite:///{tmp_path / command}.db") for command in commands]
-    upgrade_schema(databases[0], "0028")
+    upgrade_schema(databases[0])
     shutil.copy(tmp_path / "console.db", tmp_path / "migrate.db")
     with ThreadPoolExecutor() as executor:  # Each command waits for the lock until it times out.
         assert len(list(executor.map(run, commands))) == len(commands)
-    assert [database.read_version() for database in databases] == ["0028", "0028"]
+    assert [database.read_version() for database in databases] == [get_head_version()] * 2
 
 
 def test_read_only_database_is_reported(tmp_path: Path) -> None:

@@ -36,54 +36,54 @@ async def count_cups(world: World) -> int:
 # Idempotency
 
 
-async def test_duplicate_request_runs_once_and_gets_the_same_reply(tearoom: World) -> None:
-    ana, _ = await create_sample_group(tearoom)
+async def test_duplicate_request_runs_once_and_gets_the_same_reply(sample_world: World) -> None:
+    ana, _ = await create_sample_group(sample_world)
     request = ana.make_request("/tea cup", id="the same")
-    first = await tearoom.dispatch(request)
-    assert await tearoom.dispatch(request) == first
+    first = await sample_world.dispatch(request)
+    assert await sample_world.dispatch(request) == first
     assert "C-1" in format_response(first)
-    assert await count_cups(tearoom) == 1
+    assert await count_cups(sample_world) == 1
 
 
-async def test_duplicate_request_after_a_restart_runs_once(tearoom: World) -> None:
-    ana, _ = await create_sample_group(tearoom)
+async def test_duplicate_request_after_a_restart_runs_once(sample_world: World) -> None:
+    ana, _ = await create_sample_group(sample_world)
     request = ana.make_request("/tea cup", id="the same")
-    first = await tearoom.dispatch(request)
-    await tearoom.restart()
-    assert await tearoom.dispatch(request) == first
+    first = await sample_world.dispatch(request)
+    await sample_world.restart()
+    assert await sample_world.dispatch(request) == first
     await ana.send("/tea cup")
-    assert await tearoom.dispatch(request) == first
-    assert await count_cups(tearoom) == 2
+    assert await sample_world.dispatch(request) == first
+    assert await count_cups(sample_world) == 2
 
 
-async def test_concurrent_duplicate_requests_run_once(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_concurrent_duplicate_requests_run_once(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     one, other = ana.make_request("/tea cup", id="one"), ben.make_request("/tea cup", id="other")
-    replies = await asyncio.gather(*(tearoom.dispatch(request) for request in [one, other] * 10))
-    assert await count_cups(tearoom) == 2
+    replies = await asyncio.gather(*(sample_world.dispatch(request) for request in [one, other] * 10))
+    assert await count_cups(sample_world) == 2
     assert len({format_response(reply) for reply in replies[0::2]}) == 1
     assert len({format_response(reply) for reply in replies[1::2]}) == 1
     assert format_response(replies[0]) != format_response(replies[1])
 
 
-async def test_reply_is_stored_for_a_week(tearoom: World) -> None:
-    ana, _ = await create_sample_group(tearoom)
+async def test_reply_is_stored_for_a_week(sample_world: World) -> None:
+    ana, _ = await create_sample_group(sample_world)
     request = ana.make_request("/tea cup", id="the same")
-    await tearoom.dispatch(request)
-    await tearoom.advance(days=6, hours=23)
-    await tearoom.app.jobs.purge_expired(tearoom.now)
-    await tearoom.dispatch(request)
-    assert await count_cups(tearoom) == 1
+    await sample_world.dispatch(request)
+    await sample_world.advance(days=6, hours=23)
+    await sample_world.app.jobs.purge_expired(sample_world.now)
+    await sample_world.dispatch(request)
+    assert await count_cups(sample_world) == 1
 
 
-async def test_rejected_request_can_be_retried_with_the_same_id(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_rejected_request_can_be_retried_with_the_same_id(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     request = ben.make_request("/tea drink C-1", id="the same")
-    refused = await tearoom.dispatch(request)
+    refused = await sample_world.dispatch(request)
     assert isinstance(refused, Reply)
     assert refused.error_code is ErrorCode.NOT_FOUND
     await ana.send("/tea cup")
-    assert format_response(await tearoom.dispatch(request)) == "Drunk: C-1"
+    assert format_response(await sample_world.dispatch(request)) == "Drunk: C-1"
 
 
 # Permissions
@@ -93,11 +93,11 @@ def list_roles_from(min_role: Role) -> list[Role]:
     return [role for role in Role if role.rank >= min_role.rank]
 
 
-async def test_permissions_follow_the_role(tearoom: World) -> None:
-    await tearoom.get_actor("ana").send("/tea house Ceylon")
+async def test_permissions_follow_the_role(sample_world: World) -> None:
+    await sample_world.get_actor("ana").send("/tea house Ceylon")
     for role in Role:
-        await tearoom.get_actor(f"one{role}").send(f"/tea sit {role}")
-        await tearoom.get_actor(f"waiting{role}").send(f"/tea sit {role} pending:yes")
+        await sample_world.get_actor(f"one{role}").send(f"/tea sit {role}")
+        await sample_world.get_actor(f"waiting{role}").send(f"/tea sit {role} pending:yes")
     for path, roles in (
         ("tea hello", list(Role)),
         ("tea watch", list(Role)),
@@ -106,42 +106,42 @@ async def test_permissions_follow_the_role(tearoom: World) -> None:
         ("tea shut", list_roles_from(Role.COORDINATOR)),
     ):
         for role in Role:
-            result = await tearoom.get_actor(f"one{role}").send(f"/{path}")
+            result = await sample_world.get_actor(f"one{role}").send(f"/{path}")
             assert result.ok == (role in roles), (path, role, result.text)
             assert result.error_code == (None if role in roles else ErrorCode.NOT_ALLOWED), (path, role)
-            result = await tearoom.get_actor(f"waiting{role}").send(f"/{path}")
+            result = await sample_world.get_actor(f"waiting{role}").send(f"/{path}")
             assert result.ok == (path == "tea hello"), (path, role, result.text)
-        stranger = await tearoom.get_actor("zoe").send(f"/{path}")
+        stranger = await sample_world.get_actor("zoe").send(f"/{path}")
         assert stranger.ok == (path == "tea hello"), path
         if not stranger.ok:
             assert stranger.text == "Only members can do this.", path
 
 
-async def test_forbidden_command_is_not_audited(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_forbidden_command_is_not_audited(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     assert not (await ben.send("/tea shut")).ok
-    assert await list_sample_audit_kinds(tearoom) == ["tea.founded", "tea.seated"]
+    assert await list_sample_audit_kinds(sample_world) == ["tea.founded", "tea.seated"]
 
 
-async def test_pending_member_is_told_that_approval_is_needed(tearoom: World) -> None:
-    await create_sample_group(tearoom)
-    zoe = tearoom.get_actor("zoe")
+async def test_pending_member_is_told_that_approval_is_needed(sample_world: World) -> None:
+    await create_sample_group(sample_world)
+    zoe = sample_world.get_actor("zoe")
     await zoe.send("/tea sit coordinator pending:yes")
     assert "has not let you in yet" in (await zoe.send("/tea sip")).text
 
 
-async def test_command_without_a_group_explains_the_problem(tearoom: World) -> None:
-    ana, _ = await create_sample_group(tearoom)
+async def test_command_without_a_group_explains_the_problem(sample_world: World) -> None:
+    ana, _ = await create_sample_group(sample_world)
     result = await ana.send("/tea sip", "#elsewhere")
     assert result.error_code is ErrorCode.NOT_FOUND
     assert result.text == "No group meets in this channel."
-    result = await tearoom.get_actor("zoe").send_dm("/tea sip")
+    result = await sample_world.get_actor("zoe").send_dm("/tea sip")
     assert result.error_code is ErrorCode.NOT_FOUND
     assert "You are in no group yet." in result.text
 
 
-async def test_private_command_defaults_to_the_only_group(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_private_command_defaults_to_the_only_group(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     assert (await ben.send_dm("/tea sip")).ok
     await ana.send("/tea house Assam", "#assam")
     await ben.send("/tea sit member", "#assam")
@@ -149,18 +149,18 @@ async def test_private_command_defaults_to_the_only_group(tearoom: World) -> Non
     assert result.error_code is ErrorCode.NOT_FOUND
     assert result.text == "Which group do you mean?\n[1] Assam  [2] Ceylon"
     assert (await ben.send_dm("/tea sip group:assam")).ok
-    assert (await list_sample_audit_kinds(tearoom, "assam"))[-1] == "tea.sip"
+    assert (await list_sample_audit_kinds(sample_world, "assam"))[-1] == "tea.sip"
 
 
-async def test_member_can_name_their_group_from_any_channel(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
-    zoe = tearoom.get_actor("zoe")
+async def test_member_can_name_their_group_from_any_channel(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
+    zoe = sample_world.get_actor("zoe")
     await zoe.send("/tea house Assam", "#assam")
     assert (await ben.send("/tea sip group:CEYLON", "#assam")).ok
     result = await ben.send("/tea sip group:Assam")
     assert result.error_code is ErrorCode.NOT_FOUND
     assert "Assam" in result.text
-    assert await list_sample_audit_kinds(tearoom, "assam") == ["tea.founded"]
+    assert await list_sample_audit_kinds(sample_world, "assam") == ["tea.founded"]
 
 
 # Buttons
@@ -183,97 +183,99 @@ async def click_forged_button(world: World, name: str, path: str, **given: str) 
     return reply
 
 
-async def test_button_acts_on_its_own_entity(tearoom: World) -> None:
-    ana, _ = await create_sample_group(tearoom)
+async def test_button_acts_on_its_own_entity(sample_world: World) -> None:
+    ana, _ = await create_sample_group(sample_world)
     await ana.send("/tea cup")
     await ana.send("/tea cup")
     result = await ana.click("Drink", on="C-1")
     assert result.text == "Drunk: C-1"
 
 
-async def test_forged_button_cannot_reach_another_group(tearoom: World) -> None:
-    ana, _ = await create_sample_group(tearoom)
+async def test_forged_button_cannot_reach_another_group(sample_world: World) -> None:
+    ana, _ = await create_sample_group(sample_world)
     await ana.send("/tea cup")
-    ceylon = await get_sample_group_id(tearoom)
-    zoe = tearoom.get_actor("zoe")
+    ceylon = await get_sample_group_id(sample_world)
+    zoe = sample_world.get_actor("zoe")
     await zoe.send("/tea house Assam", "#assam")
-    assam = await get_sample_group_id(tearoom, "assam")
+    assam = await get_sample_group_id(sample_world, "assam")
     # Zoe names the other group's cup: first in her own group, then in the group she is not a member of.
     forged = await click_forged_button(
-        tearoom, "zoe", "tea drink", group=str(assam), cup=sample_feature.Cup(ceylon, 1).key
+        sample_world, "zoe", "tea drink", group=str(assam), cup=sample_feature.Cup(ceylon, 1).key
     )
     assert forged.error_code is ErrorCode.NOT_FOUND
     forged = await click_forged_button(
-        tearoom, "zoe", "tea drink", group=str(ceylon), cup=sample_feature.Cup(ceylon, 1).key
+        sample_world, "zoe", "tea drink", group=str(ceylon), cup=sample_feature.Cup(ceylon, 1).key
     )
     assert forged.error_code is ErrorCode.NOT_FOUND
     # The error is the same as for an entity that does not exist.
     missing = await click_forged_button(
-        tearoom, "zoe", "tea drink", group=str(assam), cup=sample_feature.Cup(assam, 1).key
+        sample_world, "zoe", "tea drink", group=str(assam), cup=sample_feature.Cup(assam, 1).key
     )
     assert missing.error_code is ErrorCode.NOT_FOUND
 
 
 async def test_forged_button_cannot_reveal_a_private_group(
-    tearoom: World,
+    sample_world: World,
 ) -> None:
-    await create_sample_group(tearoom)
-    ceylon = await get_sample_group_id(tearoom)
+    await create_sample_group(sample_world)
+    ceylon = await get_sample_group_id(sample_world)
     # Unless the group is public, only its members and people in its channel can see it.
-    assert (await click_forged_button(tearoom, "ben", "tea hello", group=str(ceylon))).accepted
-    assert (await tearoom.get_actor("zoe").send("/tea hello")).ok
+    assert (await click_forged_button(sample_world, "ben", "tea hello", group=str(ceylon))).accepted
+    assert (await sample_world.get_actor("zoe").send("/tea hello")).ok
     assert (
-        await click_forged_button(tearoom, "zoe", "tea hello", group=str(ceylon))
+        await click_forged_button(sample_world, "zoe", "tea hello", group=str(ceylon))
     ).error_code is ErrorCode.NOT_FOUND
     assert (
-        await click_forged_button(tearoom, "zoe", "tea sit", group=str(ceylon), role="coordinator")
+        await click_forged_button(sample_world, "zoe", "tea sit", group=str(ceylon), role="coordinator")
     ).error_code is ErrorCode.NOT_FOUND
 
     def publish(tx: UnitOfWork) -> None:
         groups.get_group_row(tx, ceylon).public_from = START
 
-    await tearoom.app.store.write(publish)
-    assert (await click_forged_button(tearoom, "zoe", "tea hello", group=str(ceylon))).accepted
+    await sample_world.app.store.write(publish)
+    assert (await click_forged_button(sample_world, "zoe", "tea hello", group=str(ceylon))).accepted
 
 
-async def test_forged_group_id_is_rejected(tearoom: World) -> None:
+async def test_forged_group_id_is_rejected(sample_world: World) -> None:
     # Ben is in only one group, so a private command without a group would default to it.
-    await create_sample_group(tearoom)
+    await create_sample_group(sample_world)
     for group in ("99", "99999999999999999999", "-1", "0", "one", "1 ", "²", KEY_MARK + "1"):
-        forged = await click_forged_button(tearoom, "ben", "tea sip", group=group)
+        forged = await click_forged_button(sample_world, "ben", "tea sip", group=group)
         assert forged.error_code in (ErrorCode.NOT_FOUND, ErrorCode.MALFORMED), (
             group,
             format_response(forged),
         )
 
 
-async def test_forged_path_is_rejected(tearoom: World) -> None:
-    await create_sample_group(tearoom)
+async def test_forged_path_is_rejected(sample_world: World) -> None:
+    await create_sample_group(sample_world)
     for path in ("tea whistle", "tea nothing", "", "edit", "TEA SIP"):
-        forged = await click_forged_button(tearoom, "ben", path, cup=sample_feature.Cup(1, 1).key, draft="x")
+        forged = await click_forged_button(
+            sample_world, "ben", path, cup=sample_feature.Cup(1, 1).key, draft="x"
+        )
         assert forged.error_code in (ErrorCode.UNKNOWN_COMMAND, ErrorCode.NOT_FOUND), path
 
 
 # Errors
 
 
-async def test_command_error_rolls_back_earlier_writes(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_command_error_rolls_back_earlier_writes(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     result = await ben.send("/tea spill how:late-refuse")
     assert (result.ok, result.error_code, result.text) == (False, ErrorCode.CONFLICT, "Mind the carpet.")
-    assert await count_cups(tearoom) == 0
-    assert await list_sample_audit_kinds(tearoom) == ["tea.founded", "tea.seated"]
+    assert await count_cups(sample_world) == 0
+    assert await list_sample_audit_kinds(sample_world) == ["tea.founded", "tea.seated"]
 
 
 @pytest.mark.parametrize("how", ["fault", "late-fault"])
 @pytest.mark.logs_errors("fault")
 async def test_internal_error_is_logged_with_a_reference_and_rolled_back(
-    tearoom: World, caplog: pytest.LogCaptureFixture, how: str
+    sample_world: World, caplog: pytest.LogCaptureFixture, how: str
 ) -> None:
-    _, ben = await create_sample_group(tearoom)
+    _, ben = await create_sample_group(sample_world)
     request = ben.make_request(f"/tea spill how:{how}", id="the same")
     with caplog.at_level(logging.ERROR):
-        reply = await tearoom.dispatch(request)
+        reply = await sample_world.dispatch(request)
     assert isinstance(reply, Reply)
     assert reply.error_code is ErrorCode.INTERNAL_ERROR
     reference = re.search(r"Reference: (\w+)", format_response(reply))
@@ -282,15 +284,15 @@ async def test_internal_error_is_logged_with_a_reference_and_rolled_back(
     assert logged.exc_info is not None
     assert "the handle came off" in caplog.text
     assert "Traceback" in caplog.text
-    assert await count_cups(tearoom) == 0
-    assert await list_sample_audit_kinds(tearoom) == ["tea.founded", "tea.seated"]
+    assert await count_cups(sample_world) == 0
+    assert await list_sample_audit_kinds(sample_world) == ["tea.founded", "tea.seated"]
     # The error reply is not stored, so the same request id can be retried.
-    assert isinstance(again := await tearoom.dispatch(replace(request, line="/tea cup")), Reply)
+    assert isinstance(again := await sample_world.dispatch(replace(request, line="/tea cup")), Reply)
     assert again.accepted
 
 
-async def test_failing_command_does_not_affect_concurrent_ones(tearoom: World) -> None:
-    _ana, ben = await create_sample_group(tearoom)
+async def test_failing_command_does_not_affect_concurrent_ones(sample_world: World) -> None:
+    _ana, ben = await create_sample_group(sample_world)
     lines = [
         "/tea cup",
         "/tea spill late-fault",
@@ -298,33 +300,33 @@ async def test_failing_command_does_not_affect_concurrent_ones(tearoom: World) -
         "/tea spill how:late-refuse",
         "/tea spill refuse",
     ] * 6
-    replies = await asyncio.gather(*(tearoom.dispatch(ben.make_request(line)) for line in lines))
+    replies = await asyncio.gather(*(sample_world.dispatch(ben.make_request(line)) for line in lines))
     cups = [format_response(reply) for reply, line in zip(replies, lines, strict=True) if line == "/tea cup"]
     assert len(set(cups)) == 12
-    assert await count_cups(tearoom) == 12
-    assert (await list_sample_audit_kinds(tearoom)).count("tea.cup") == 12
-    assert "tea.spilt" not in await list_sample_audit_kinds(tearoom)
+    assert await count_cups(sample_world) == 12
+    assert (await list_sample_audit_kinds(sample_world)).count("tea.cup") == 12
+    assert "tea.spilt" not in await list_sample_audit_kinds(sample_world)
 
 
 @pytest.mark.logs_errors("reader_unknown", "store_unavailable", "suggest_failed")
 async def test_unavailable_store_produces_an_error_reply(
-    tearoom: World, caplog: pytest.LogCaptureFixture
+    sample_world: World, caplog: pytest.LogCaptureFixture
 ) -> None:
-    _, ben = await create_sample_group(tearoom)
-    tearoom.app.store.close()
+    _, ben = await create_sample_group(sample_world)
+    sample_world.app.store.close()
     for line in ("/tea cup", "/tea hello", "/tea brew", "/tea cup “open", "/nothing"):
-        reply = await tearoom.dispatch(ben.make_request(line))
+        reply = await sample_world.dispatch(ben.make_request(line))
         assert isinstance(reply, Reply)
         assert reply.error_code in (ErrorCode.BUSY, ErrorCode.MALFORMED, ErrorCode.UNKNOWN_COMMAND)
     assert await ben.autocomplete("tea drink", "cup") == []
 
 
-async def test_unknown_user_is_not_stored(tearoom: World) -> None:
-    await create_sample_group(tearoom)
-    before = await tearoom.read_db(list_person_names)
-    await tearoom.get_actor("zoe").send("/tea hello")
-    await tearoom.get_actor("zoe").send("/tea sip")
-    assert await tearoom.read_db(list_person_names) == before
+async def test_unknown_user_is_not_stored(sample_world: World) -> None:
+    await create_sample_group(sample_world)
+    before = await sample_world.read_db(list_person_names)
+    await sample_world.get_actor("zoe").send("/tea hello")
+    await sample_world.get_actor("zoe").send("/tea sip")
+    assert await sample_world.read_db(list_person_names) == before
 
 
 def list_person_names(tx: UnitOfWork) -> list[str]:
@@ -338,8 +340,8 @@ def list_person_names(tx: UnitOfWork) -> list[str]:
 # Echoed input
 
 
-async def test_invalid_input_is_kept_for_editing(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_invalid_input_is_kept_for_editing(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     result = await ben.send("/tea brew 9 A title that took long to think of")
     assert result.error_code is ErrorCode.MALFORMED
     assert "from 1 to 5" in result.text
@@ -348,24 +350,24 @@ async def test_invalid_input_is_kept_for_editing(tearoom: World) -> None:
     assert "A title that took long to think of" in result.text
 
 
-async def test_control_characters_are_never_echoed(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_control_characters_are_never_echoed(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     for line in ('/tea cup "\x1b[31mred"', "/tea\x1b]0;x\x07", "/tea cup “\x9b", "/tea cup \ud800"):
         result = await ben.send(line)
         assert not result.ok
         assert not set(result.text) & set("\x1b\x07\x9b\ud800")
-    assert await count_cups(tearoom) == 0
+    assert await count_cups(sample_world) == 0
 
 
-async def test_key_marker_cannot_be_typed(tearoom: World) -> None:
-    ana, _ = await create_sample_group(tearoom)
+async def test_key_marker_cannot_be_typed(sample_world: World) -> None:
+    ana, _ = await create_sample_group(sample_world)
     await ana.send("/tea cup")
-    marked = KEY_MARK + sample_feature.Cup(await get_sample_group_id(tearoom), 1).key
+    marked = KEY_MARK + sample_feature.Cup(await get_sample_group_id(sample_world), 1).key
     for line in (f'/tea drink "{marked}"', f"/tea drink {marked}"):
         result = await ana.send(line)
         assert result.error_code is ErrorCode.MALFORMED
         assert "control characters" in result.text
-    assert "tea.drunk" not in await list_sample_audit_kinds(tearoom)
+    assert "tea.drunk" not in await list_sample_audit_kinds(sample_world)
 
 
 async def test_only_one_of_two_conflicting_requests_from_two_groups_succeeds(world: World) -> None:

@@ -37,8 +37,8 @@ def get_field_value(form: Form, name: str) -> str:
 # Opening a form
 
 
-async def test_missing_argument_opens_a_prefilled_form(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_missing_argument_opens_a_prefilled_form(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea brew 3 notes:strong")
     assert form.path == "tea brew"
     assert list_field_names(form) == ["strength", "title", "sort", "notes"]
@@ -47,23 +47,23 @@ async def test_missing_argument_opens_a_prefilled_form(tearoom: World) -> None:
     assert result.text == "Morning · 3 · black · False ·  · 0 · nobody · strong"
 
 
-async def test_submitted_values_override_typed_arguments(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_submitted_values_override_typed_arguments(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea brew 3 notes:strong")
     result = await ben.submit_form(form, title="Morning", strength="1", notes="")
     assert result.text == "Morning · 1 · black · False ·  · 0 · nobody · "
 
 
-async def test_permission_is_checked_before_a_form_opens(tearoom: World) -> None:
-    await create_sample_group(tearoom)
-    zoe = tearoom.get_actor("zoe")
+async def test_permission_is_checked_before_a_form_opens(sample_world: World) -> None:
+    await create_sample_group(sample_world)
+    zoe = sample_world.get_actor("zoe")
     for line in ("/tea brew", "/tea brew 9", "/tea drink C-1", "/tea drink C-99", "/tea recommend"):
-        reply = await tearoom.dispatch(zoe.make_request(line))
+        reply = await sample_world.dispatch(zoe.make_request(line))
         assert isinstance(reply, Reply), line
         assert reply.error_code is ErrorCode.NOT_ALLOWED, line
         assert "Only members" in format_response(reply)
     request = replace(zoe.make_request(""), path="tea brew", source=RequestSource.SHORTCUT)
-    shown = await tearoom.app.engine.open_form(request)
+    shown = await sample_world.app.engine.open_form(request)
     assert isinstance(shown, Reply)
     assert shown.error_code is ErrorCode.NOT_ALLOWED
 
@@ -78,22 +78,22 @@ async def test_unknown_entity_is_reported_before_a_form_opens(world: World) -> N
     assert (await ana.send("/member role ana")).error_code is ErrorCode.INCOMPLETE
 
 
-async def test_shortcut_opens_a_prefilled_form(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_shortcut_opens_a_prefilled_form(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     request = replace(
         ben.make_request(""),
         path="tea brew",
         source=RequestSource.SHORTCUT,
         arguments={"title": "Morning", "strength": "9"},
     )
-    form = await tearoom.app.engine.open_form(request)
+    form = await sample_world.app.engine.open_form(request)
     assert isinstance(form, Form)
     assert get_field_value(form, "title") == "Morning"
     assert (await ben.submit_form(form, strength="2")).ok
 
 
-async def test_form_has_at_most_five_fields(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_form_has_at_most_five_fields(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     line = "/tea brew sort:green milk:no sides:a spoons:2 notes:n until:friday with:@ana strength:2"
     form = await ben.open_form(line)
     assert len(form.fields) == MAX_FIELDS
@@ -110,8 +110,8 @@ def map_field_types(form: Form) -> dict[str, FieldType]:
     return {field.name: field.field_type for field in form.fields}
 
 
-async def test_form_uses_the_declared_texts(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_form_uses_the_declared_texts(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea invite")
     assert (form.title, form.submit_label, form.subtitle) == (Text("New tea party"), Text("Invite"), None)
     guests = form.fields[1]
@@ -124,8 +124,8 @@ async def test_form_uses_the_declared_texts(tearoom: World) -> None:
     )
 
 
-async def test_parameter_type_determines_the_field_type(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_parameter_type_determines_the_field_type(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     await ana.send("/tea cup")
     assert map_field_types(await ben.open_form("/tea invite")) == {
         "occasion": FieldType.TEXT,
@@ -143,8 +143,8 @@ async def test_parameter_type_determines_the_field_type(tearoom: World) -> None:
     }
 
 
-async def test_arguments_and_defaults_are_prefilled(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_arguments_and_defaults_are_prefilled(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     await ana.send("/tea cup")
     form = await ben.open_form('/tea invite guests:"@ana, @ben" starts:"friday 15:00" sealed:yes')
     starts, guests = form.fields[2], form.fields[1]
@@ -156,8 +156,8 @@ async def test_arguments_and_defaults_are_prefilled(tearoom: World) -> None:
     assert get_field_value(form, "sort") == "black"
 
 
-async def test_picked_values_are_parsed_like_typed_ones(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_picked_values_are_parsed_like_typed_ones(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     await ana.send("/tea cup")
     picked = {
         "occasion": "Spring",
@@ -177,8 +177,8 @@ async def test_picked_values_are_parsed_like_typed_ones(tearoom: World) -> None:
     assert result.text == "ana · 1 · green · ['monday'] · 2026-12-08 23:59:00+00:00"
 
 
-async def test_one_parameter_can_span_several_fields(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_one_parameter_can_span_several_fields(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea rank")
     assert (form.title, form.subtitle) == (Text("Rank teas"), Text("Which tea is best?"))
     assert list_field_names(form) == ["order 1", "order 2", "order 3"]
@@ -186,16 +186,16 @@ async def test_one_parameter_can_span_several_fields(tearoom: World) -> None:
     assert result.text == "['green', 'black']"
     wrong = await ben.submit_form(form, **{"order 1": "green", "order 2": "coffee"})
     assert wrong.error_code is ErrorCode.MALFORMED
-    again = await click_edit(tearoom, ben, wrong.text)
+    again = await click_edit(sample_world, ben, wrong.text)
     assert isinstance(again, Form)
     assert again.fields[0].error is not None
 
 
-async def test_invalid_picker_value_falls_back_to_a_text_field(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_invalid_picker_value_falls_back_to_a_text_field(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     result = await ben.send("/tea invite “Spring” starts:asap guests:Nobody")
     assert result.error_code is ErrorCode.MALFORMED
-    form = await click_edit(tearoom, ben, result.text)
+    form = await click_edit(sample_world, ben, result.text)
     assert isinstance(form, Form)
     fields = {field.name: field for field in form.fields}
     assert (fields["starts"].field_type, fields["starts"].value) == (FieldType.TEXT, "asap")
@@ -206,11 +206,11 @@ async def test_invalid_picker_value_falls_back_to_a_text_field(tearoom: World) -
 # Validation errors
 
 
-async def test_validation_error_reopens_the_form_with_its_values(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_validation_error_reopens_the_form_with_its_values(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     result = await ben.send("/tea brew 9 Strong sort:green spoons:3")
     assert result.error_code is ErrorCode.MALFORMED
-    reply = await click_edit(tearoom, ben, result.text)
+    reply = await click_edit(sample_world, ben, result.text)
     assert isinstance(reply, Form)
     assert set(list_field_names(reply)) >= {"strength", "title", "sort", "spoons"}
     assert get_field_value(reply, "strength") == "9"
@@ -227,14 +227,14 @@ async def click_edit(world: World, actor: Actor, _text: str) -> Reply | Form:
     )
 
 
-async def test_form_keeps_its_values_through_repeated_errors(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_form_keeps_its_values_through_repeated_errors(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea brew notes:kept")
     for wrong in ("9", "none", "-1"):
         result = await ben.submit_form(form, title="Morning", strength=wrong)
         assert result.error_code is ErrorCode.MALFORMED
         assert "Edit" in result.text
-        again = await click_edit(tearoom, ben, result.text)
+        again = await click_edit(sample_world, ben, result.text)
         assert isinstance(again, Form)
         assert get_field_value(again, "strength") == wrong
         assert get_field_value(again, "title") == "Morning"
@@ -285,11 +285,11 @@ async def test_read_only_command_is_rerun_for_the_next_page(world: World) -> Non
         assert await save_paged_request(engine, other) == "", "only what reads is done again"
 
 
-async def test_button_with_a_missing_argument_opens_a_form_and_keeps_its_entity(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_button_with_a_missing_argument_opens_a_form_and_keeps_its_entity(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     await ana.send("/tea cup")
-    key = sample_feature.Cup(await get_sample_group_id(tearoom), 1).key
-    given = {"group": str(await get_sample_group_id(tearoom)), "cup": key}
+    key = sample_feature.Cup(await get_sample_group_id(sample_world), 1).key
+    given = {"group": str(await get_sample_group_id(sample_world)), "cup": key}
     who = AccountRef("console", "local", "ben")
     click = Request(
         "1",
@@ -299,28 +299,28 @@ async def test_button_with_a_missing_argument_opens_a_form_and_keeps_its_entity(
         path="tea recommend",
         arguments=given,
     )
-    form = await tearoom.dispatch(click)
+    form = await sample_world.dispatch(click)
     assert isinstance(form, Form)
     assert list_field_names(form) == ["words"]
     assert key not in format_response(form)
     assert (await ben.submit_form(form, "dm", words="malty")).text == "C-1: malty"
 
 
-async def test_draft_survives_a_restart(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_draft_survives_a_restart(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea brew 2 sort:green")
-    await tearoom.restart()
+    await sample_world.restart()
     assert (await ben.submit_form(form, title="Morning")).ok
 
 
-async def test_only_the_author_can_submit_a_draft(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_only_the_author_can_submit_a_draft(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea brew 2")
     result = await ana.submit_form(form, title="Morning")
     assert result.error_code is ErrorCode.NOT_FOUND
     assert "too old, or somebody else's" in result.text
     assert (await ben.submit_form(form, title="Morning")).ok
-    forged = await tearoom.app.engine.open_form(
+    forged = await sample_world.app.engine.open_form(
         replace(ana.make_request(""), path="tea brew", draft=form.draft)
     )
     assert isinstance(forged, Form)
@@ -329,11 +329,11 @@ async def test_only_the_author_can_submit_a_draft(tearoom: World) -> None:
 
 
 @pytest.mark.parametrize(("hours", "ok"), [(23.9, True), (24.1, False)])
-async def test_draft_expires_after_a_day(tearoom: World, hours: float, ok: bool) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_draft_expires_after_a_day(sample_world: World, hours: float, ok: bool) -> None:
+    _, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea brew 2")
-    await tearoom.advance(hours=hours)
-    await tearoom.app.jobs.purge_expired(tearoom.now)
+    await sample_world.advance(hours=hours)
+    await sample_world.app.jobs.purge_expired(sample_world.now)
     result = await ben.submit_form(form, title="Morning")
     assert result.ok == ok
     if not ok:
@@ -341,13 +341,13 @@ async def test_draft_expires_after_a_day(tearoom: World, hours: float, ok: bool)
         assert "start the command again" in result.text
 
 
-async def test_permission_is_checked_again_on_submission(tearoom: World) -> None:
-    _ana, ben = await create_sample_group(tearoom)
+async def test_permission_is_checked_again_on_submission(sample_world: World) -> None:
+    _ana, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea brew 2")
-    await tearoom.app.store.write(lambda tx: remove_member(tx, "ben"))
+    await sample_world.app.store.write(lambda tx: remove_member(tx, "ben"))
     result = await ben.submit_form(form, title="Morning")
     assert result.error_code is ErrorCode.NOT_ALLOWED
-    assert "tea.brewed" not in await list_sample_audit_kinds(tearoom)
+    assert "tea.brewed" not in await list_sample_audit_kinds(sample_world)
 
 
 def remove_member(tx: object, name: str) -> None:
@@ -360,29 +360,31 @@ def remove_member(tx: object, name: str) -> None:
     memberships.end_membership(tx, context.membership.id, START)
 
 
-async def test_secret_argument_is_not_stored_in_a_draft(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_secret_argument_is_not_stored_in_a_draft(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     await ana.send("/tea cup")
     form = await ben.open_form("/tea recommend C-1 secret:hush")
     who = str(AccountRef("console", "local", "ben"))
-    draft = await tearoom.read_db(lambda tx: idempotency.find_draft(tx, form.draft, who, tearoom.now))
+    draft = await sample_world.read_db(
+        lambda tx: idempotency.find_draft(tx, form.draft, who, sample_world.now)
+    )
     assert draft is not None
     assert draft.arguments == {"cup": "C-1"}
 
 
-async def test_form_cannot_submit_a_key_marker(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_form_cannot_submit_a_key_marker(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     await ana.send("/tea cup")
     form = await ben.open_form("/tea recommend")
     result = await ben.submit_form(
-        form, cup=KEY_MARK + sample_feature.Cup(await get_sample_group_id(tearoom), 1).key, words="malty"
+        form, cup=KEY_MARK + sample_feature.Cup(await get_sample_group_id(sample_world), 1).key, words="malty"
     )
     assert result.error_code is ErrorCode.MALFORMED
-    assert "tea.recommended" not in await list_sample_audit_kinds(tearoom)
+    assert "tea.recommended" not in await list_sample_audit_kinds(sample_world)
 
 
-async def test_unknown_form_field_is_rejected(tearoom: World) -> None:
-    _, ben = await create_sample_group(tearoom)
+async def test_unknown_form_field_is_rejected(sample_world: World) -> None:
+    _, ben = await create_sample_group(sample_world)
     form = await ben.open_form("/tea brew 2")
     result = await ben.submit_form(form, title="Morning", colour="red")
     assert result.error_code is ErrorCode.MALFORMED
@@ -392,8 +394,8 @@ async def test_unknown_form_field_is_rejected(tearoom: World) -> None:
 # Autocomplete
 
 
-async def test_autocomplete_suggests_matching_values(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_autocomplete_suggests_matching_values(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     await ana.send("/tea cup")
     await ana.send("/tea cup")
     assert await ben.autocomplete("tea drink", "cup") == ["C-1", "C-2"]
@@ -404,15 +406,15 @@ async def test_autocomplete_suggests_matching_values(tearoom: World) -> None:
     assert await ben.autocomplete("tea brew", "title", "Mor") == []
     assert await ben.autocomplete("tea brew", "group", "Céy") == ["Ceylon"]
     assert await ben.autocomplete("tea brew", "group", "Darjeeling") == []
-    assert await tearoom.get_actor("zoe").autocomplete("tea brew", "group") == [], "only one's own"
+    assert await sample_world.get_actor("zoe").autocomplete("tea brew", "group") == [], "only one's own"
     assert await ben.autocomplete("tea brew", "nothing") == []
     assert await ben.autocomplete("tea nothing", "cup") == []
 
 
-async def test_autocomplete_requires_permission(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_autocomplete_requires_permission(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     await ana.send("/tea cup")
-    zoe = tearoom.get_actor("zoe")
+    zoe = sample_world.get_actor("zoe")
     assert await zoe.autocomplete("tea drink", "cup") == []
     assert await zoe.autocomplete("tea brew", "with", "a") == []
     assert await ben.autocomplete("tea drink", "cup", "", "#elsewhere") == []
@@ -421,10 +423,10 @@ async def test_autocomplete_requires_permission(tearoom: World) -> None:
     assert await ben.autocomplete("tea whistle", "cup") == []
 
 
-async def test_number_of_suggestions_is_limited(tearoom: World) -> None:
-    ana, ben = await create_sample_group(tearoom)
+async def test_number_of_suggestions_is_limited(sample_world: World) -> None:
+    ana, ben = await create_sample_group(sample_world)
     for _ in range(MAX_SUGGESTIONS + 2):
-        await tearoom.dispatch(ana.make_request("/tea cup"))
+        await sample_world.dispatch(ana.make_request("/tea cup"))
     assert len(await ben.autocomplete("tea drink", "cup")) == MAX_SUGGESTIONS
     form = await ben.open_form("/tea serve")
     assert map_field_types(form)["cup"] is FieldType.TEXT, "there may be more of them"
@@ -432,12 +434,12 @@ async def test_number_of_suggestions_is_limited(tearoom: World) -> None:
 
 @pytest.mark.parametrize("text", ["\x00", "\ud800", "x" * 100_000, "'; DROP TABLE seat; --", "\\", "@"])
 async def test_autocomplete_tolerates_hostile_input(
-    tearoom: World, text: str, caplog: pytest.LogCaptureFixture
+    sample_world: World, text: str, caplog: pytest.LogCaptureFixture
 ) -> None:
-    ana, _ = await create_sample_group(tearoom)
+    ana, _ = await create_sample_group(sample_world)
     await ana.send("/tea cup")
     for param in ("with", "sort", "until", "spoons"):
         assert isinstance(await ana.autocomplete("tea brew", param, text), list)
     assert await ana.autocomplete("tea drink", "cup", text) == ["C-1"]
     assert "no suggestions for" not in caplog.text
-    assert isinstance(await tearoom.read_db(lambda tx: audit.get_head(tx, 1)), tuple)
+    assert isinstance(await sample_world.read_db(lambda tx: audit.get_head(tx, 1)), tuple)

@@ -51,16 +51,16 @@ MINUTE = timedelta(minutes=1)
 HOUR = timedelta(hours=1)
 
 
-async def test_due_jobs_run_on_time_and_in_order(tearoom: World) -> None:
-    ana = await set_up_group(tearoom)
+async def test_due_jobs_run_on_time_and_in_order(sample_world: World) -> None:
+    ana = await set_up_group(sample_world)
     await ana.send('/tea boil C-2 "in 3 hours"')
     await ana.send('/tea boil C-1 "in 2 hours"')
     await ana.send('/tea boil C-3 "in 2 hours"')
-    assert await list_fired_jobs(tearoom) == []
-    await tearoom.advance(minutes=119)
-    assert await list_fired_jobs(tearoom) == []
-    result = await tearoom.advance(days=1)
-    assert await list_fired_jobs(tearoom) == [
+    assert await list_fired_jobs(sample_world) == []
+    await sample_world.advance(minutes=119)
+    assert await list_fired_jobs(sample_world) == []
+    result = await sample_world.advance(days=1)
+    assert await list_fired_jobs(sample_world) == [
         ("tea.whistle", "C-1", 2 * HOUR),
         ("tea.whistle", "C-3", 2 * HOUR),
         ("tea.whistle", "C-2", 3 * HOUR),
@@ -68,25 +68,25 @@ async def test_due_jobs_run_on_time_and_in_order(tearoom: World) -> None:
     assert len(result.posts) == 3
 
 
-async def test_large_batch_of_jobs_runs_completely(tearoom: World) -> None:
-    await set_up_group(tearoom)
+async def test_large_batch_of_jobs_runs_completely(sample_world: World) -> None:
+    await set_up_group(sample_world)
 
     def schedule_jobs(tx: UnitOfWork) -> None:
         for number in range(130):
             outbox.schedule_job(tx, "tea whistle", "cup1x1", START + HOUR - number * timedelta(seconds=1))
 
-    await tearoom.app.store.write(schedule_jobs)
-    await tearoom.advance(hours=2)
-    times = [offset for _, _, offset in await list_fired_jobs(tearoom)]
+    await sample_world.app.store.write(schedule_jobs)
+    await sample_world.advance(hours=2)
+    times = [offset for _, _, offset in await list_fired_jobs(sample_world)]
     assert len(times) == 130
     assert times == sorted(times)
-    assert await tearoom.app.scheduler.find_next_due() is None
+    assert await sample_world.app.scheduler.find_next_due() is None
 
 
-async def test_backlog_larger_than_a_batch_runs_in_order(tearoom: World) -> None:
-    ana = await set_up_group(tearoom)
+async def test_backlog_larger_than_a_batch_runs_in_order(sample_world: World) -> None:
+    ana = await set_up_group(sample_world)
     for _ in range(67):
-        await tearoom.dispatch(ana.make_request("/tea cup"))
+        await sample_world.dispatch(ana.make_request("/tea cup"))
 
     def schedule_jobs(tx: UnitOfWork) -> None:
         for number in range(1, 71):
@@ -94,62 +94,62 @@ async def test_backlog_larger_than_a_batch_runs_in_order(tearoom: World) -> None
                 tx, "tea whistle", f"cup1x{number}", START + HOUR - number * timedelta(seconds=1)
             )
 
-    await tearoom.app.store.write(schedule_jobs)
-    await simulate_downtime(tearoom, days=1)
-    await tearoom.app.scheduler.run_pending()
-    assert [cup for _, cup, _ in await list_fired_jobs(tearoom)] == [
+    await sample_world.app.store.write(schedule_jobs)
+    await simulate_downtime(sample_world, days=1)
+    await sample_world.app.scheduler.run_pending()
+    assert [cup for _, cup, _ in await list_fired_jobs(sample_world)] == [
         f"C-{number}" for number in range(70, 0, -1)
     ]
 
 
-async def test_stop_finishes_started_jobs_but_not_the_backlog(tearoom: World) -> None:
-    await set_up_group(tearoom)
+async def test_stop_finishes_started_jobs_but_not_the_backlog(sample_world: World) -> None:
+    await set_up_group(sample_world)
 
     def schedule_jobs(tx: UnitOfWork) -> None:
         for number in range(130):
             outbox.schedule_job(tx, "tea whistle", "cup1x1", START + HOUR - number * timedelta(seconds=1))
 
-    await tearoom.app.store.write(schedule_jobs)
-    tearoom.simulation.clock.advance(2 * HOUR)
-    running = asyncio.ensure_future(tearoom.app.scheduler.run_due_jobs())
+    await sample_world.app.store.write(schedule_jobs)
+    sample_world.simulation.clock.advance(2 * HOUR)
+    running = asyncio.ensure_future(sample_world.app.scheduler.run_due_jobs())
     await asyncio.sleep(0)
-    await tearoom.app.scheduler.stop()
+    await sample_world.app.scheduler.stop()
     await running
-    assert 0 < len(await list_fired_jobs(tearoom)) < 130
-    await simulate_downtime(tearoom)
-    await tearoom.app.scheduler.run_pending()
-    assert len(await list_fired_jobs(tearoom)) == 130
+    assert 0 < len(await list_fired_jobs(sample_world)) < 130
+    await simulate_downtime(sample_world)
+    await sample_world.app.scheduler.run_pending()
+    assert len(await list_fired_jobs(sample_world)) == 130
 
 
-async def test_job_scheduled_twice_runs_once(tearoom: World) -> None:
-    ana = await set_up_group(tearoom)
+async def test_job_scheduled_twice_runs_once(sample_world: World) -> None:
+    ana = await set_up_group(sample_world)
     assert (await ana.send('/tea boil C-1 "in 2 hours"')).ok
     assert (await ana.send('/tea boil C-1 "in 2 hours"')).ok
-    await tearoom.advance(hours=3)
-    assert len(await list_fired_jobs(tearoom)) == 1
+    await sample_world.advance(hours=3)
+    assert len(await list_fired_jobs(sample_world)) == 1
 
 
-async def test_cancelled_job_does_not_run(tearoom: World) -> None:
-    ana = await set_up_group(tearoom)
+async def test_cancelled_job_does_not_run(sample_world: World) -> None:
+    ana = await set_up_group(sample_world)
     await ana.send('/tea boil C-1 "in 2 hours"')
     await ana.send('/tea boil C-1 "in 3 hours"')
     await ana.send('/tea boil C-2 "in 3 hours"')
-    await tearoom.app.store.write(lambda tx: outbox.cancel_jobs(tx, "tea whistle", "cup1x1"))
-    await tearoom.advance(hours=4)
-    assert await list_fired_jobs(tearoom) == [("tea.whistle", "C-2", 3 * HOUR)]
+    await sample_world.app.store.write(lambda tx: outbox.cancel_jobs(tx, "tea whistle", "cup1x1"))
+    await sample_world.advance(hours=4)
+    assert await list_fired_jobs(sample_world) == [("tea.whistle", "C-2", 3 * HOUR)]
 
 
-async def test_urgent_jobs_run_before_older_ones_of_lower_priority(tearoom: World) -> None:
-    await set_up_group(tearoom)
+async def test_urgent_jobs_run_before_older_ones_of_lower_priority(sample_world: World) -> None:
+    await set_up_group(sample_world)
 
     def add_timers(tx: UnitOfWork) -> None:
         for number, priority in enumerate(reversed(Priority), 1):
             outbox.schedule_job(tx, "tea whistle", f"cup1x{number}", START + number * MINUTE, priority)
 
-    await tearoom.app.store.write(add_timers)
-    tearoom.simulation.clock.advance(HOUR)
-    await tearoom.app.scheduler.run_pending()
-    assert [cup for _, cup, _ in await list_fired_jobs(tearoom)] == ["C-3", "C-2", "C-1"]
+    await sample_world.app.store.write(add_timers)
+    sample_world.simulation.clock.advance(HOUR)
+    await sample_world.app.scheduler.run_pending()
+    assert [cup for _, cup, _ in await list_fired_jobs(sample_world)] == ["C-3", "C-2", "C-1"]
 
 
 # Misfires
@@ -162,37 +162,37 @@ async def simulate_downtime(world: World, **duration: float) -> None:
     await world.simulation.open()
 
 
-async def test_job_without_a_grace_period_runs_late(tearoom: World) -> None:
-    ana = await set_up_group(tearoom)
+async def test_job_without_a_grace_period_runs_late(sample_world: World) -> None:
+    ana = await set_up_group(sample_world)
     await ana.send('/tea boil C-1 "in 1 hour"')
-    await simulate_downtime(tearoom, days=3)
-    await tearoom.app.scheduler.run_pending()
-    assert await list_fired_jobs(tearoom) == [("tea.whistle", "C-1", timedelta(days=3))]
+    await simulate_downtime(sample_world, days=3)
+    await sample_world.app.scheduler.run_pending()
+    assert await list_fired_jobs(sample_world) == [("tea.whistle", "C-1", timedelta(days=3))]
 
 
 @pytest.mark.parametrize(("minutes", "done"), [(70, True), (71, False)])
 async def test_job_past_its_grace_period_is_skipped(
-    tearoom: World, minutes: int, done: bool, caplog: pytest.LogCaptureFixture
+    sample_world: World, minutes: int, done: bool, caplog: pytest.LogCaptureFixture
 ) -> None:
     assert timedelta(minutes=10) == sample_feature.RATTLE_GRACE_TIME
-    ana = await set_up_group(tearoom)
+    ana = await set_up_group(sample_world)
     await ana.send('/tea boil C-1 "in 1 hour" kind:"tea rattle"')
-    await simulate_downtime(tearoom, minutes=minutes)
+    await simulate_downtime(sample_world, minutes=minutes)
     with caplog.at_level(logging.WARNING):
-        await tearoom.app.scheduler.run_pending()
-    assert bool(await list_fired_jobs(tearoom)) == done
+        await sample_world.app.scheduler.run_pending()
+    assert bool(await list_fired_jobs(sample_world)) == done
     assert ("too late" in caplog.text) != done  # A skipped job is always logged.
-    assert await tearoom.app.scheduler.find_next_due() is None
+    assert await sample_world.app.scheduler.find_next_due() is None
 
 
-async def test_jobs_missed_during_downtime_run_in_order(tearoom: World) -> None:
-    ana = await set_up_group(tearoom)
+async def test_jobs_missed_during_downtime_run_in_order(sample_world: World) -> None:
+    ana = await set_up_group(sample_world)
     await ana.send('/tea boil C-3 "in 2 hours"')
     await ana.send('/tea boil C-1 "in 3 hours"')
     await ana.send('/tea boil C-2 "in 1 hour"')
-    await simulate_downtime(tearoom, days=3)
-    await tearoom.app.scheduler.run_pending()
-    assert [cup for _, cup, _ in await list_fired_jobs(tearoom)] == ["C-2", "C-3", "C-1"]
+    await simulate_downtime(sample_world, days=3)
+    await sample_world.app.scheduler.run_pending()
+    assert [cup for _, cup, _ in await list_fired_jobs(sample_world)] == ["C-2", "C-3", "C-1"]
 
 
 # Failures
@@ -200,48 +200,52 @@ async def test_jobs_missed_during_downtime_run_in_order(tearoom: World) -> None:
 
 @pytest.mark.logs_errors("timer_failed")
 async def test_failing_job_is_retried_and_does_not_block_others(
-    tearoom: World, caplog: pytest.LogCaptureFixture
+    sample_world: World, caplog: pytest.LogCaptureFixture
 ) -> None:
-    ana = await set_up_group(tearoom)
+    ana = await set_up_group(sample_world)
     await ana.send('/tea boil C-1 "in 1 hour" kind:"tea burst"')
     await ana.send('/tea boil C-2 "in 1 hour"')
     with caplog.at_level(logging.ERROR):
-        await tearoom.advance(hours=1)
-    assert [cup for _, cup, _ in await list_fired_jobs(tearoom)] == ["C-2"]
+        await sample_world.advance(hours=1)
+    assert [cup for _, cup, _ in await list_fired_jobs(sample_world)] == ["C-2"]
     assert "steam" in caplog.text
-    due = await tearoom.app.scheduler.find_next_due()
+    due = await sample_world.app.scheduler.find_next_due()
     assert due == START + HOUR + MIN_RETRY_DELAY
-    await tearoom.advance(minutes=5)
-    assert await tearoom.read_db(lambda tx: sample_feature.list_job_due_times(tx, "tea burst", "cup1x1")) == [
-        START + HOUR
-    ]
+    await sample_world.advance(minutes=5)
+    assert await sample_world.read_db(
+        lambda tx: sample_feature.list_job_due_times(tx, "tea burst", "cup1x1")
+    ) == [START + HOUR]
 
 
 @pytest.mark.logs_errors("timer_failed")
-async def test_job_of_an_unknown_kind_is_kept(tearoom: World) -> None:
-    await set_up_group(tearoom)
-    await tearoom.app.store.write(lambda tx: outbox.schedule_job(tx, "tea ceremony", "cup1x1", START + HOUR))
-    await tearoom.advance(hours=2)
-    assert await tearoom.read_db(
+async def test_job_of_an_unknown_kind_is_kept(sample_world: World) -> None:
+    await set_up_group(sample_world)
+    await sample_world.app.store.write(
+        lambda tx: outbox.schedule_job(tx, "tea ceremony", "cup1x1", START + HOUR)
+    )
+    await sample_world.advance(hours=2)
+    assert await sample_world.read_db(
         lambda tx: sample_feature.list_job_due_times(tx, "tea ceremony", "cup1x1")
     ) == [START + HOUR]
 
 
-async def test_job_for_a_deleted_entity_is_dropped(tearoom: World) -> None:
-    await set_up_group(tearoom)
-    await tearoom.app.store.write(lambda tx: outbox.schedule_job(tx, "tea whistle", "cup1x99", START + HOUR))
-    await tearoom.advance(hours=2)
-    assert await tearoom.app.scheduler.find_next_due() is None
-    assert await list_fired_jobs(tearoom) == []
+async def test_job_for_a_deleted_entity_is_dropped(sample_world: World) -> None:
+    await set_up_group(sample_world)
+    await sample_world.app.store.write(
+        lambda tx: outbox.schedule_job(tx, "tea whistle", "cup1x99", START + HOUR)
+    )
+    await sample_world.advance(hours=2)
+    assert await sample_world.app.scheduler.find_next_due() is None
+    assert await list_fired_jobs(sample_world) == []
 
 
 @pytest.mark.logs_errors("timer_failed")
-async def test_failing_job_is_rolled_back(tearoom: World) -> None:
-    ana = await set_up_group(tearoom)
-    before = await tearoom.read_db(lambda tx: audit.get_head(tx, 1))
+async def test_failing_job_is_rolled_back(sample_world: World) -> None:
+    ana = await set_up_group(sample_world)
+    before = await sample_world.read_db(lambda tx: audit.get_head(tx, 1))
     await ana.send('/tea boil C-1 "in 1 hour" kind:"tea burst"')
-    await tearoom.advance(hours=2)
-    assert await tearoom.read_db(lambda tx: audit.get_head(tx, 1)) == before
+    await sample_world.advance(hours=2)
+    assert await sample_world.read_db(lambda tx: audit.get_head(tx, 1)) == before
 
 
 # Daylight saving time
@@ -255,20 +259,20 @@ DST_BOUNDARIES = [
 ]
 
 
-async def test_daylight_saving_time_does_not_affect_jobs(tearoom: World) -> None:
-    await set_up_group(tearoom)
+async def test_daylight_saving_time_does_not_affect_jobs(sample_world: World) -> None:
+    await set_up_group(sample_world)
 
     def schedule_jobs(tx: UnitOfWork) -> None:
         for moment in reversed(DST_BOUNDARIES):
             outbox.schedule_job(tx, "tea whistle", "cup1x1", moment)
 
-    await tearoom.app.store.write(schedule_jobs)
+    await sample_world.app.store.write(schedule_jobs)
     assert (
-        await tearoom.read_db(lambda tx: sample_feature.list_job_due_times(tx, "tea whistle", "cup1x1"))
+        await sample_world.read_db(lambda tx: sample_feature.list_job_due_times(tx, "tea whistle", "cup1x1"))
         == DST_BOUNDARIES
     )
-    await tearoom.advance_to(datetime(2028, 1, 1, tzinfo=UTC))
-    assert [START + offset for _, _, offset in await list_fired_jobs(tearoom)] == DST_BOUNDARIES
+    await sample_world.advance_to(datetime(2028, 1, 1, tzinfo=UTC))
+    assert [START + offset for _, _, offset in await list_fired_jobs(sample_world)] == DST_BOUNDARIES
 
 
 # Under APScheduler, on the system clock
@@ -276,14 +280,16 @@ async def test_daylight_saving_time_does_not_affect_jobs(tearoom: World) -> None
 
 @pytest.fixture
 async def running_bot(
-    story_url: str, monkeypatch: pytest.MonkeyPatch
+    pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[tuple[sample_feature.TeaRoom, FlakyGateway]]:
     """A bot whose APScheduler jobs run only when they are brought forward. It has posted its first card."""
     monkeypatch.setattr(scheduler, "START_DELAY_SECONDS", 0)
     monkeypatch.setattr(scheduler, "INTERVAL_SECONDS", 3600)
     gateway = FlakyGateway()
-    room = sample_feature.make_tea_room(story_url, {"console": gateway, "other": gateway}, SystemClock())
-    callers = World(story_url).simulation.users
+    room = sample_feature.make_tea_room(
+        pooled_database_url, {"console": gateway, "other": gateway}, SystemClock()
+    )
+    callers = World(pooled_database_url).simulation.users
     await room.engine.handle(
         callers.make_command_request("ana", "/tea house Ceylon", sample_feature.make_channel())
     )
@@ -388,13 +394,13 @@ async def test_flood_of_jobs_does_not_delay_messages(
 
 
 async def test_periodic_run_finds_work_without_a_wakeup(
-    story_url: str, monkeypatch: pytest.MonkeyPatch
+    pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """For example a message that another instance claimed before it died."""
     monkeypatch.setattr(scheduler, "INTERVAL_SECONDS", 0.05)
     monkeypatch.setattr(scheduler, "START_DELAY_SECONDS", 0)
     gateway, long_ago = FlakyGateway(), SystemClock().now() - HOUR
-    room = sample_feature.make_tea_room(story_url, {"console": gateway}, SystemClock())
+    room = sample_feature.make_tea_room(pooled_database_url, {"console": gateway}, SystemClock())
     await room.store.write(
         lambda tx: outbox.enqueue_message(
             tx, "tea call", "lost", str(sample_feature.make_channel()), long_ago

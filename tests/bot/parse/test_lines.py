@@ -11,9 +11,9 @@ TABLE = read_corpus()
 
 
 @pytest.mark.parametrize("state", TABLE.group_by_state())
-async def test_typed_lines_have_their_intended_effect(state: str, kept_file: SqlitePool) -> None:
+async def test_typed_lines_have_their_intended_effect(state: str, sqlite_pool: SqlitePool) -> None:
     """Run `python -m tests.tools.score_lines` to see the result of each line."""
     lines = TABLE.group_by_state()[state]
-    results = await score_lines(TABLE, state, lines, kept_file)
+    results = await score_lines(TABLE, state, lines, sqlite_pool)
     wrong = [result for result in results if result.verdict is not Verdict.RIGHT]
     assert not wrong, "\n".join(map(str, wrong))

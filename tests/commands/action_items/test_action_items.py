@@ -238,7 +238,7 @@ async def test_open_items_of_a_departed_member_return_to_their_creators(world: W
         in await read_inbox(ana)
     )
     assert "New for you: Translate. ben has left the group." in await read_inbox(cleo)
-    assert await list_audit_facts(world, "action.returned") == [
+    assert await list_audit_facts(world, "action.declined") == [
         {"from": [2], "to": [1]},
         {"from": [2], "to": [3]},
     ]
@@ -327,7 +327,7 @@ async def test_completion_note_is_stored_with_the_item(world: World) -> None:
     shown = (await cleo.send("/action show A-1")).text
     assert "Result: The printer has it" in shown
     assert "Only ben, ana or a facilitator can change this." in shown
-    assert await list_audit_kinds(world, "A-1") == ["action.added", "action.done", "action.done"]
+    assert await list_audit_kinds(world, "A-1") == ["action.added", "action.completed", "action.completed"]
 
 
 async def test_text_can_be_edited(world: World) -> None:

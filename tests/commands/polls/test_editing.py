@@ -44,7 +44,7 @@ async def test_background_text_and_link_are_stored_shown_and_editable(world: Wor
     assert "It costs 100 euros.\nLink: https://example.org/annex" in details
     (opened,), (amended,) = (
         await list_audit_facts(world, "poll.opened"),
-        await list_audit_facts(world, "poll.amended"),
+        await list_audit_facts(world, "poll.edited"),
     )
     assert (opened["text"], opened["link"]) == ("It costs 100 euros.", "https://example.org/draft")
     assert (amended["text"], amended["link"]) == ("It costs 100 euros.", "https://example.org/annex")
@@ -67,7 +67,7 @@ async def test_editing_the_question_requires_new_votes(world: World) -> None:
     )
     assert "Yes: 1. No: 1" in (await ana.send("/poll P-1")).text
     first, second = [
-        (await list_audit_facts(world, kind))[0]["digest"] for kind in ("poll.opened", "poll.amended")
+        (await list_audit_facts(world, kind))[0]["digest"] for kind in ("poll.opened", "poll.edited")
     ]
     assert [vote["digest"] for vote in await list_audit_facts(world, "ballot.cast")] == [
         first,
@@ -200,7 +200,7 @@ async def test_canceled_poll_is_tallied_in_the_audit_log_after_the_undo_period(w
     assert response.text == "Cancelled: Adopt?\nSaved: “asked too early”\n[1] Undo  [2] Ask again"
     assert response.get_poll_outcome() == "Cancelled. ana cancelled it.   ana: asked too early"
     assert "asked too early" in (await ben.send("/poll P-1")).text
-    assert await list_audit_facts(world, "poll.withdrawn") == [{}], "it can open again, so nobody may look"
+    assert await list_audit_facts(world, "poll.cancelled") == [{}], "it can open again, so nobody may look"
     assert "By stakeholder group" not in (await ana.send("/poll P-1")).text
     assert (await ben.send("/poll vote P-1 yes")).text.startswith("This poll was cancelled.")
     assert (await ben.send("/poll P-1 votes")).text == "This poll was cancelled.", "it will not close"
@@ -254,9 +254,9 @@ async def test_poll_canceled_before_opening_has_no_tally(world: World) -> None:
     ana, *_ = await create_group_of_four(world)
     await ana.send('/poll open "Adopt?" opens:"in 2 days"')
     assert (await ana.send('/poll withdraw P-1 reason:"not needed"')).ok
-    assert await list_audit_facts(world, "poll.withdrawn") == [{}]
+    assert await list_audit_facts(world, "poll.cancelled") == [{}]
     assert has_only_routine_posts(await world.advance(days=10))
-    assert await list_audit_kinds(world, "P-1") == ["poll.scheduled", "poll.withdrawn"]
+    assert await list_audit_kinds(world, "P-1") == ["poll.scheduled", "poll.cancelled"]
 
 
 async def test_only_the_proposer_or_a_facilitator_can_change_a_poll(world: World) -> None:

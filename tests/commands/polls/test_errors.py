@@ -107,7 +107,7 @@ async def test_scheduled_poll_with_an_empty_roll_is_canceled(world: World) -> No
     await make_everyone_an_observer(world)
     message = (await world.advance(days=2)).get_post()
     assert "Cancelled. Nobody could have voted." in message
-    assert await list_audit_kinds(world, "P-1") == ["poll.scheduled", "poll.dropped"]
+    assert await list_audit_kinds(world, "P-1") == ["poll.scheduled", "poll.opening_failed"]
 
 
 async def make_everyone_an_observer(world: World) -> None:

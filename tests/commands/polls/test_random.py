@@ -67,9 +67,9 @@ class ReferencePoll:
 @given(STEPS)
 @settings(max_examples=15, deadline=None)
 def test_result_counts_each_members_last_ballot(
-    kept_file: SqlitePool, steps: list[tuple[str, str, str]]
+    sqlite_pool: SqlitePool, steps: list[tuple[str, str, str]]
 ) -> None:
-    with kept_file.activate() as url:
+    with sqlite_pool.activate() as url:
         asyncio.run(run_steps(url, steps))
 
 

@@ -120,7 +120,7 @@ async def test_check_in_stops_after_three_rounds_without_votes(world: World) -> 
     await ana.send('/poll "Are you well?" "every tuesday 9:00"')
     await ben.send("/vote P-1 yes")
     response = await world.advance(days=29)
-    assert await list_audit_kinds(world, "P-5") == ["poll.scheduled", "poll.unanswered"]
+    assert await list_audit_kinds(world, "P-5") == ["poll.scheduled", "poll.series_stopped"]
     (card,) = list_channel_messages(world, "Are you well?")
     assert "Closed. Nobody voted." in card
     assert (

@@ -171,7 +171,7 @@ async def test_canceling_deletes_secret_ballots_without_a_tally(world: World) ->
     cells = await dump_database(world)
     assert not list_table_rows(cells, "secret_ballot")
     assert not list_table_rows(cells, "poll_secret")
-    assert await list_audit_facts(world, "poll.withdrawn") == [{}, {}]
+    assert await list_audit_facts(world, "poll.cancelled") == [{}, {}]
     assert not locate_stored_choice(cells, "#11")
 
 

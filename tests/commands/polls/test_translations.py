@@ -60,7 +60,7 @@ async def test_card_uses_the_group_language_until_an_edit_removes_translations(w
     edited = await ana.send('/poll P-1 edit "Adoptons-nous ce texte ?"')
     assert "The translations are removed. Please add them again." in edited.text
     assert "Adoptons-nous ce texte ?" in edited.get_post()
-    assert (await list_audit_facts(world, "poll.amended"))[-1]["translations"] == {}
+    assert (await list_audit_facts(world, "poll.edited"))[-1]["translations"] == {}
     await ana.send('/poll P-1 translate english "Do we adopt this text?"')
     for member in ("ana", "ben", "cleo", "dan"):
         await world.get_actor(member).send("/vote P-1 yes")

@@ -37,9 +37,9 @@ async def test_order_can_be_reproduced_from_the_same_numbers(world: World) -> No
         response.get_post().split()
     )
     assert (await list_turn_holders(world))[:4] == expected
-    (entry,) = await list_audit_facts(world, "rota.drawn")
+    (entry,) = await list_audit_facts(world, "rotation.drawn")
     assert entry["values"] == list(VALUES)
-    assert (await list_audit_facts(world, "rota.draw_announced"))[0]["sources"] == [
+    assert (await list_audit_facts(world, "rotation.draw_announced"))[0]["sources"] == [
         "EuroMillions of friday",
         "DAX of friday",
     ]
@@ -65,14 +65,14 @@ async def test_non_numeric_value_draws_nothing(world: World) -> None:
     people = await announce_draw(world)
     response = await people["zed"].send('/rota draw R-1 "3 7 21 30 | nine"')
     assert response.error_code is ErrorCode.MALFORMED
-    assert await list_audit_facts(world, "rota.drawn") == []
+    assert await list_audit_facts(world, "rotation.drawn") == []
 
 
 async def test_sources_can_be_replaced_until_the_draw(world: World) -> None:
     people = await announce_draw(world)
     assert (await people["zed"].send('/rota draw R-1 "the lottery of saturday"')).ok
     assert (await people["zed"].send('/rota draw R-1 "8 9"')).ok
-    assert len(await list_audit_facts(world, "rota.draw_announced")) == 2
+    assert len(await list_audit_facts(world, "rotation.draw_announced")) == 2
 
 
 async def test_draw_is_rejected_for_an_empty_pool(world: World) -> None:

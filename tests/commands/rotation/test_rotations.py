@@ -102,9 +102,9 @@ async def test_member_who_accepts_is_reminded_and_gets_the_role_for_the_turn(wor
     await world.advance_to(FIRST_TURN_START + WEEK)
     assert (await first.send('/poll open "Too late?"')).error_code is ErrorCode.NOT_ALLOWED
     assert await list_audit_kinds(world, "T-1") == [
-        "turn.given",
-        "turn.confirmed",
-        "turn.began",
+        "turn.assigned",
+        "turn.accepted",
+        "turn.started",
         "turn.ended",
     ]
 

@@ -119,7 +119,7 @@ def _remove_channel(ctx: CommandContext[UnitOfWork], ref: ChannelRef) -> Reply:
     entry_number = audit.append_entry(
         tx,
         group.id,
-        "group.freed",
+        "group.channel_released",
         ctx.now,
         actor=None,
         facts={"home": str(ref)},
@@ -162,7 +162,9 @@ def _add_channel(ctx: CommandContext[UnitOfWork]) -> Reply:
 
 def _log_channel_change(ctx: CommandContext[UnitOfWork], change: str, channel: str) -> None:
     facts = {"change": change, "home": channel}
-    audit.append_entry(ctx.tx, ctx.group.id, "group.home", ctx.now, actor=ctx.membership.number, facts=facts)
+    audit.append_entry(
+        ctx.tx, ctx.group.id, "group.channels_changed", ctx.now, actor=ctx.membership.number, facts=facts
+    )
 
 
 def resend_failed_messages(ctx: CommandContext[UnitOfWork], command: ResendFailedMessages) -> Reply:

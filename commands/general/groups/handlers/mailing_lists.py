@@ -83,7 +83,9 @@ def allow_mailing_list(ctx: CommandContext[UnitOfWork], command: AllowMailingLis
     recipients.set_owner(tx, RecipientKind.MAILING_LIST, channel, ctx.membership.number)
     mailing_lists.delete_request(tx, request.address)
     facts = {"change": "added", "home": channel}
-    audit.append_entry(tx, ctx.group.id, "group.home", ctx.now, actor=ctx.membership.number, facts=facts)
+    audit.append_entry(
+        tx, ctx.group.id, "group.channels_changed", ctx.now, actor=ctx.membership.number, facts=facts
+    )
     ctx.emit(ChannelAdded(channel))
     added = Text(
         "{added} {address}. Polls of {group} appear there, too.",

@@ -269,7 +269,9 @@ def _save_setting(ctx: CommandContext[UnitOfWork], name: str, value: str) -> Non
 
 def _log_setting_change(ctx: CommandContext[UnitOfWork], setting: str, value: AuditValue) -> None:
     facts = {"setting": setting, "value": value}
-    append_entry(ctx.tx, ctx.group.id, "group.set", ctx.now, actor=ctx.membership.number, facts=facts)
+    append_entry(
+        ctx.tx, ctx.group.id, "group.setting_changed", ctx.now, actor=ctx.membership.number, facts=facts
+    )
 
 
 def _make_revert_buttons(group: Group, changes: Mapping[str, tuple[str, str]]) -> tuple[Button, ...]:
@@ -309,7 +311,9 @@ def _apply_stakeholder_plan(ctx: CommandContext[UnitOfWork], changes: Stakeholde
             groups.update_stakeholder(tx, wanted.existing.id, wanted.name, position, closed=False)
         if wanted.existing is not None and wanted.existing.name != wanted.name:
             facts = {"from": wanted.existing.name, "to": wanted.name}
-            append_entry(tx, group.id, "group.renamed", ctx.now, actor=ctx.membership.number, facts=facts)
+            append_entry(
+                tx, group.id, "group.stakeholder_renamed", ctx.now, actor=ctx.membership.number, facts=facts
+            )
     names = [stakeholder.name for stakeholder in changes.stakeholders]
     _log_setting_change(ctx, "stakeholders", [*names])
     return names

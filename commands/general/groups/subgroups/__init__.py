@@ -61,10 +61,10 @@ feature = Feature[UnitOfWork](
     ),
     # These entries are never public, because they name a group that may be private.
     audit={
-        "family.proposed": Text("Asked to become part of a larger group"),
-        "family.agreed": Text("Link between two groups agreed"),
-        "family.extended": Text("Mandate changed"),
-        "family.ended": Text("Link between two groups ended"),
-        "family.undone": Text("Change of a link undone"),
+        "subgroup.proposed": Text("Asked to become part of a larger group"),
+        "subgroup.approved": Text("Link between two groups agreed"),
+        "subgroup.extended": Text("Mandate changed"),
+        "subgroup.removed": Text("Link between two groups ended"),
+        "subgroup.undone": Text("Change of a link undone"),
     },
 )

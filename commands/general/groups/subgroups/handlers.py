@@ -86,7 +86,7 @@ def apply_to_parent_group(ctx: CommandContext[UnitOfWork], command: ApplyToParen
             raise CommandError(text)
     until = resolve_due_date(ctx, "until", command.until, parent.timezone) if command.until else None
     link = _publish_link_change(
-        ctx, subgroups.propose_link(tx, group.id, parent.id, until, ctx.now), "family.proposed"
+        ctx, subgroups.propose_link(tx, group.id, parent.id, until, ctx.now), "subgroup.proposed"
     )
     coordinates_parent = any(
         coordinator.person_id == ctx.person_id.id
@@ -136,7 +136,7 @@ def approve_subgroup(ctx: CommandContext[UnitOfWork], command: ApproveSubgroup) 
     _require_can_link(ctx.tx, link)
     row = subgroups.edit_link(ctx.tx, link, ctx.group.id, ctx.now)
     row.state = ParentLinkStatus.AGREED
-    link = _publish_link_change(ctx, row, "family.agreed")
+    link = _publish_link_change(ctx, row, "subgroup.approved")
     return Reply(
         (
             Paragraph(views.format_link_status(link, ctx.now)),
@@ -165,7 +165,7 @@ def extend_mandate(ctx: CommandContext[UnitOfWork], command: ExtendMandate) -> R
     row = subgroups.edit_link(ctx.tx, command.part, ctx.group.id, ctx.now)
     row.ends_at, row.reason = until, command.reason
     return _reply_with_undo(
-        ctx, ExtendMandate, command.part, _publish_link_change(ctx, row, "family.extended")
+        ctx, ExtendMandate, command.part, _publish_link_change(ctx, row, "subgroup.extended")
     )
 
 
@@ -173,7 +173,9 @@ def end_group_link(ctx: CommandContext[UnitOfWork], command: EndGroupLink) -> Re
     """End, decline or withdraw a link, from either side. Open liaison requests are not affected."""
     row = subgroups.edit_link(ctx.tx, command.other, ctx.group.id, ctx.now)
     row.state = ParentLinkStatus.ENDED
-    return _reply_with_undo(ctx, EndGroupLink, command.other, _publish_link_change(ctx, row, "family.ended"))
+    return _reply_with_undo(
+        ctx, EndGroupLink, command.other, _publish_link_change(ctx, row, "subgroup.removed")
+    )
 
 
 def _reply_with_undo(
@@ -214,7 +216,9 @@ def undo_link_change(ctx: CommandContext[UnitOfWork], undo_state: Mapping[str, A
     row = subgroups.edit_link(tx, link, ctx.group.id, ctx.now)
     row.state, row.reason = ParentLinkStatus(previous["state"]), previous["reason"]
     row.ends_at = datetime.fromisoformat(previous["ends_at"]) if previous["ends_at"] else None
-    return Reply.from_text(views.format_link_status(_publish_link_change(ctx, row, "family.undone"), ctx.now))
+    return Reply.from_text(
+        views.format_link_status(_publish_link_change(ctx, row, "subgroup.undone"), ctx.now)
+    )
 
 
 def _publish_link_change(ctx: CommandContext[UnitOfWork], row: ParentLinkBase, audit_kind: str) -> ParentLink:
@@ -225,7 +229,7 @@ def _publish_link_change(ctx: CommandContext[UnitOfWork], row: ParentLinkBase, a
     facts: dict[str, AuditValue] = {"part": link.subgroup_name, "larger": link.parent_name}
     if link.ends_at is not None:
         facts["until"] = audit_chain.format_timestamp(link.ends_at)
-    if audit_kind == "family.extended":
+    if audit_kind == "subgroup.extended":
         facts["reason"] = link.reason
     audit.append_entry(tx, group_id, audit_kind, ctx.now, actor=ctx.membership.number, facts=facts)
     audit.append_entry(

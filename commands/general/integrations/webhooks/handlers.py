@@ -46,7 +46,7 @@ from storage.session import UnitOfWork
 
 MAX_WEBHOOKS: Final = 5
 """The number of webhooks that one group can have."""
-MANUAL_SEND_AUDIT_KIND: Final = "webhook.tried"
+MANUAL_SEND_AUDIT_KIND: Final = "webhook.tested"
 MAX_MANUAL_SENDS_PER_DAY: Final = 30
 _PAUSED: Final = Text("This webhook is paused until a coordinator resumes it.")
 

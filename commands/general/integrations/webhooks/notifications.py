@@ -43,9 +43,9 @@ EVENT_MESSAGE: Final = "webhook event"
 TEST_MESSAGE: Final = "webhook test"
 """The message kind of a test event. Its subject is a timestamp."""
 DECISION_MADE, DECISION_CHANGED, DECISION_IMPLEMENTED = (
-    "decision.made",
-    "decision.changed",
-    "decision.carried_out",
+    "decision.created",
+    "decision.updated",
+    "decision.implemented",
 )
 CHECK_DELAY: Final = timedelta(hours=1)
 

@@ -76,7 +76,7 @@ def set_absence(ctx: CommandContext[UnitOfWork], command: SetAbsence) -> Reply:
     memberships.set_absences(ctx.tx, member.id, ctx.now, after)
     personal = {"since": span[0].isoformat(), "until": span[1].isoformat()}
     log_member_event(
-        ctx, "member.away", member.number, {"state": "here" if command.back else "away"}, personal
+        ctx, "member.absence_changed", member.number, {"state": "here" if command.back else "away"}, personal
     )
     consequences = ctx.emit(MembersChanged((member.number,)))
     name, buttons = "" if is_own else member.name, _make_undo_buttons(ctx, member, before, after, is_own)

@@ -59,7 +59,7 @@ def _request_alternate(ctx: CommandContext[UnitOfWork], caller: Member, other: M
     if earlier is not None:
         alternates.end_request(tx, earlier, ctx.now)
     alternates.add_request(tx, caller.id, other.id, ctx.now)
-    log_member_event(ctx, "member.alternate_asked", caller.number, {"alternate": other.number})
+    log_member_event(ctx, "member.alternate_requested", caller.number, {"alternate": other.number})
     delivery_log.wake_planner(tx, other.person_id, ctx.now)
     return Reply.from_text(Text("{name} is asked to be your substitute.", name=other.name))
 

@@ -138,7 +138,10 @@ def claim_membership(
     reassign_membership(ctx, member, person_id)
     memberships.mark_joined(ctx.tx, member, ctx.now)
     log_member_event(
-        ctx, "member.came", member.number, {"was": former_participant} if former_participant else {}
+        ctx,
+        "member.invitation_accepted",
+        member.number,
+        {"was": former_participant} if former_participant else {},
     )
 
 
@@ -170,7 +173,7 @@ def confirm_membership(ctx: CommandContext[UnitOfWork], member: Member, join_met
     """Mark a membership as approved, and log that."""
     memberships.approve_member(ctx.tx, member, join_method, ctx.now)
     log_member_event(
-        ctx, "member.confirmed", member.number, {"stakeholder": member.stakeholder, "role": member.role.value}
+        ctx, "member.approved", member.number, {"stakeholder": member.stakeholder, "role": member.role.value}
     )
 
 
@@ -185,7 +188,7 @@ def request_change(
         "stakeholder": stakeholder.name if stakeholder else member.stakeholder,
         "role": role.value,
     }
-    log_member_event(ctx, "member.asked", member.number, facts)
+    log_member_event(ctx, "member.change_requested", member.number, facts)
 
 
 def answer_change_request(ctx: CommandContext[UnitOfWork], member: Member, *, approved: bool) -> None:
@@ -198,7 +201,9 @@ def answer_change_request(ctx: CommandContext[UnitOfWork], member: Member, *, ap
         row.stakeholder_id = member.requested_stakeholder_id
     if approved and member.stakeholder_id not in (None, member.requested_stakeholder_id):
         row.stakeholder_changed_at = ctx.now
-    log_member_event(ctx, "member.answered", member.number, {"state": "agreed" if approved else "declined"})
+    log_member_event(
+        ctx, "member.change_decided", member.number, {"state": "agreed" if approved else "declined"}
+    )
 
 
 def set_stakeholder(
@@ -218,7 +223,7 @@ def set_stakeholder(
     )
     log_member_event(
         ctx,
-        "member.moved",
+        "member.stakeholder_changed",
         member.number,
         {"from": member.stakeholder, "to": stakeholder.name, "state": _format_state(pending)},
     )
@@ -285,7 +290,7 @@ def update_details(ctx: CommandContext[UnitOfWork], member: Member, details: Map
             details.get("region", row.region),
             details.get("affiliation", row.affiliation),
         )
-        log_member_event(ctx, "member.described", member.number, personal=details)
+        log_member_event(ctx, "member.details_changed", member.number, personal=details)
 
 
 def end_membership(

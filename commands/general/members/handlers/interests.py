@@ -125,7 +125,7 @@ def _save_statement(ctx: CommandContext[UnitOfWork], text: str, poll: Poll | Non
     seq = append_entry(
         tx,
         group.id,
-        "member.declared",
+        "member.interest_declared",
         ctx.now,
         actor=membership.number,
         subject=short_id or f"#{membership.number}",

@@ -276,7 +276,7 @@ def decline_invitation(ctx: CommandContext[UnitOfWork], command: DeclineInvitati
     member = get_member(ctx, None)
     if member.invitation:
         memberships.end_membership(ctx.tx, member.id, ctx.now)
-        changes.log_member_event(ctx, "member.declined", member.number)
+        changes.log_member_event(ctx, "member.invitation_declined", member.number)
         ctx.emit(MemberLeft(member.number))
     elif settings := notifications.find_settings(ctx.tx, member.person_id):
         frequency = replace(settings.schedule, frequency=NotificationFrequency.CHANNEL)
@@ -291,6 +291,6 @@ def accept_invitation(ctx: CommandContext[UnitOfWork], participant: int) -> None
     if member is None or not member.invitation:
         return
     memberships.get_membership_row(ctx.tx, member.id).invitation = InvitationStatus.NONE
-    changes.log_member_event(ctx, "member.came", member.number)
+    changes.log_member_event(ctx, "member.invitation_accepted", member.number)
     delivery_log.wake_planner(ctx.tx, member.person_id, ctx.now)
     outbox.schedule_job(ctx.tx, SEND_INVITATIONS_JOB, str(ctx.group.id), ctx.now)

@@ -257,7 +257,7 @@ def _rename_caller(ctx: CommandContext[UnitOfWork], name: str, member: Member) -
         raise invalid_argument("name", Text("A name cannot have a web address: {name}", name=name))
     old_name = member.name.removesuffix(f" {member.number}")
     memberships.rename_person(ctx.tx, ctx.account, member.person_id, old_name, name)
-    changes.log_member_event(ctx, "member.described", member.number, personal={"name": name})
+    changes.log_member_event(ctx, "member.details_changed", member.number, personal={"name": name})
     return True
 
 

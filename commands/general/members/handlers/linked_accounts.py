@@ -97,7 +97,7 @@ def _issue_member_link(ctx: CommandContext[UnitOfWork], person_ref: PersonRef) -
     delegations.revoke_delegations(tx, member.person_id, ctx.now)
     account = people.add_account(tx, member.person_id, AccountRef.for_email(ctx.generate_key()))
     delegations.add_delegation(tx, account, ctx.membership.number)
-    changes.log_member_event(ctx, "member.linked", member.number)
+    changes.log_member_event(ctx, "member.link_issued", member.number)
     return views.render_member_link(
         member.name, ctx.web.make_sign_in_url(account), _create_code(ctx, member.person_id, account)
     )

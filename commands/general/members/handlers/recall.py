@@ -260,13 +260,13 @@ def _reinstate(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     row = memberships.get_membership_row(ctx.tx, member.id)
     row.platform_role_id, row.lost_role, row.deactivated_at = "", False, None
     subject = audit.AuditSubject(member.group_id, f"#{member.number}")
-    audit.log_event(ctx, "member.returned", subject, {"participant": member.number}, actor=None)
+    audit.log_event(ctx, "member.reinstated", subject, {"participant": member.number}, actor=None)
 
 
 def _log_change(ctx: CommandContext[UnitOfWork], poll: PollBase, before: Member) -> None:
     member = memberships.find_member(ctx.tx, before.id) or before
     facts = {"participant": member.number, "poll": poll.short_id, **Office.from_member(member).audit_facts}
     subject = audit.AuditSubject(member.group_id, f"#{member.number}")
-    seq = audit.log_event(ctx, "member.replaced", subject, facts, actor=None)
+    seq = audit.log_event(ctx, "office.changed_by_vote", subject, facts, actor=None)
     offices.announce_change(ctx, seq)
     change_notices.add_change_notice(ctx, seq, poll.question, [member.person_id])

@@ -113,7 +113,7 @@ def reinstate_members(ctx: CommandContext[UnitOfWork], command: ReinstateMembers
             raise CommandError(Text("{name} is a member already.", name=member.name))
     for member in command.who:
         offices.restore_membership(
-            ctx, member, changes.log_member_event(ctx, "member.returned", member.number)
+            ctx, member, changes.log_member_event(ctx, "member.reinstated", member.number)
         )
         outbox.cancel_jobs(ctx.tx, FINALIZE_REMOVAL_JOB, str(member.id))
     ctx.emit(MembersChanged(tuple(member.number for member in command.who)))

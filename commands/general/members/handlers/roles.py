@@ -191,7 +191,7 @@ def undo_leaving(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) -> 
         ctx.tx, member.group_id, "poll.closed", member.ended_at
     ):
         raise undo_conflict_error()  # That poll may have given their seat to somebody else.
-    offices.restore_membership(ctx, member, changes.log_member_event(ctx, "member.returned", member.number))
+    offices.restore_membership(ctx, member, changes.log_member_event(ctx, "member.reinstated", member.number))
     ctx.emit(MembersChanged((member.number,)))
     text = Text(
         "You are in {group} again. Actions and turns that went to others stay with them.",

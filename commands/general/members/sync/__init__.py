@@ -68,10 +68,10 @@ feature = Feature[UnitOfWork](
         hooks.summary_items({SummarySection.UPCOMING: summaries.list_lapsed_items}),
     ),
     audit={
-        "place.gone": Text("Channel left, or role lost"),
-        "place.back": Text("Member back"),
-        "place.followed": Text("Role or user group chosen"),
-        "place.dropped": Text("Role or user group dropped"),
-        "place.ended": Text("Gone for a month"),
+        "sync.member_deactivated": Text("Channel left, or role lost"),
+        "sync.member_reactivated": Text("Member back"),
+        "sync.role_mapping_added": Text("Role or user group chosen"),
+        "sync.role_mapping_removed": Text("Role or user group dropped"),
+        "sync.membership_expired": Text("Gone for a month"),
     },
 )

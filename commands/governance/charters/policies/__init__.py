@@ -46,8 +46,8 @@ feature = Feature[UnitOfWork](
     },
     hooks=(hooks.inbox(notifications.list_inbox_items, precheck=(policies.INBOX_QUERY,)),),
     audit={
-        "words.set": Text("Terms or questions changed"),
-        "words.answered": Text("Question about a proposal answered"),
-        "words.confirmed": Text("Statement of interest confirmed"),
+        "policy.changed": Text("Terms or questions changed"),
+        "policy.question_answered": Text("Question about a proposal answered"),
+        "policy.statement_confirmed": Text("Statement of interest confirmed"),
     },
 )

@@ -100,7 +100,9 @@ def respond_to_challenge(ctx: CommandContext[UnitOfWork], command: RespondToChal
         "appeal_until": audit_chain.format_timestamp(until) if until else "",
     }
     rationale = command.text if changed else ""
-    seq = audit.log_event(ctx, "decision.answered", decision, facts, answer=command.text, rationale=rationale)
+    seq = audit.log_event(
+        ctx, "decision.challenge_answered", decision, facts, answer=command.text, rationale=rationale
+    )
     challenges = filter_open_appeals(list_current_appeals(tx, decision))
     for case in challenges:
         status = AppealStatus.CHANGED if changed else AppealStatus.MAINTAINED
@@ -124,7 +126,7 @@ def accept_challenge_response(ctx: CommandContext[UnitOfWork], command: AcceptCh
     """Settle the caller's challenge by accepting the response to it."""
     decision, tx = command.decision, ctx.tx
     require_can_accept_response(ctx, decision)
-    seq = audit.log_event(ctx, "decision.accepted", decision)
+    seq = audit.log_event(ctx, "decision.response_accepted", decision)
     for case in filter(is_awaiting_acceptance, list_own_appeals(ctx, decision)):
         appeals.settle_case(tx, case.id)
     update_decision_status(ctx, decision, seq)
@@ -169,7 +171,7 @@ def support_appeal(ctx: CommandContext[UnitOfWork], command: SupportAppeal) -> R
     decision, tx = command.decision, ctx.tx
     require_can_support_appeal(ctx, decision)
     appeal = next(case for case in list_current_appeals(tx, decision) if case.state == AppealStatus.GATHERING)
-    seq = audit.log_event(ctx, "decision.signed", decision)
+    seq = audit.log_event(ctx, "decision.appeal_supported", decision)
     appeals.add_supporter(tx, appeal.id, ctx.membership.number)
     count = 1 + len(appeals.list_supporters(tx, appeal.id))
     if count >= appeal.required_supporters:
@@ -194,7 +196,7 @@ def decide_appeal(ctx: CommandContext[UnitOfWork], command: DecideAppeal) -> Rep
         "disposition": ruling.value,
         "appeal_until": audit_chain.format_timestamp(until) if until else "",
     }
-    seq = audit.log_event(ctx, "decision.ruled", decision, facts, answer=command.text)
+    seq = audit.log_event(ctx, "decision.appeal_decided", decision, facts, answer=command.text)
     confirmed = ruling is AppealRuling.CONFIRMED
     appeals.record_response(tx, appeal.id, AppealStatus(ruling), ctx.membership.number, seq)
     decisions.edit_decision(tx, decision, seq, ctx.now).appeal_until = until

@@ -31,7 +31,7 @@ def add_minority_view(ctx: CommandContext[UnitOfWork], command: AddMinorityView)
     require_in_force(ctx, decision)
     views = {view.participant: view.text for view in appeals.list_minority_views(ctx.tx, decision.id)}
     require_change(views.get(ctx.membership.number), command.text)
-    seq = audit.log_event(ctx, "decision.dissented", decision, text=command.text)
+    seq = audit.log_event(ctx, "decision.minority_view_added", decision, text=command.text)
     appeals.set_minority_view(ctx.tx, decision.id, decision.group_id, ctx.membership.number, seq)
     decisions.edit_decision(ctx.tx, decision, seq, ctx.now)
     return Reply.from_text(Text("Saved: “{text}”", text=command.text))
@@ -44,7 +44,9 @@ def schedule_review(ctx: CommandContext[UnitOfWork], command: ScheduleReview) ->
     if when <= ctx.now:
         raise invalid_argument("when", Text("This day has passed. Choose a later one."))
     require_change(decision.review_at, when)
-    seq = audit.log_event(ctx, "decision.scheduled", decision, {"review": audit_chain.format_timestamp(when)})
+    seq = audit.log_event(
+        ctx, "decision.review_scheduled", decision, {"review": audit_chain.format_timestamp(when)}
+    )
     decisions.edit_decision(ctx.tx, decision, seq, ctx.now).review_at = when
     for membership in memberships.list_facilitators(ctx.tx, decision.group_id):
         delivery_log.wake_planner(ctx.tx, membership.person_id, when)

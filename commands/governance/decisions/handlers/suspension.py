@@ -45,7 +45,7 @@ def review_suspended_items(ctx: CommandContext[UnitOfWork], command: ReviewSuspe
         return Reply.from_text(
             Plural("{n} action item is cancelled.", "{n} action items are cancelled.", n=count)
         )
-    audit.log_event(ctx, "decision.actions-kept", decision)
+    audit.log_event(ctx, "decision.action_items_kept", decision)
     return Reply.from_text(
         Plural(
             "{n} action item is kept, with its reminders.",

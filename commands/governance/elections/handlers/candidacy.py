@@ -136,7 +136,7 @@ def _open_nominations(
     }
     if election.affiliation_limit:
         facts["per_organisation"] = election.affiliation_limit
-    audit.log_event(ctx, "election.called", poll, facts)
+    audit.log_event(ctx, "election.nominations_opened", poll, facts)
     delivery_log.wake_email_members(tx, group.id, ctx.now)
     return views.render_election_opened(poll, election, outgoing)
 
@@ -183,7 +183,9 @@ def add_candidacy(ctx: CommandContext[UnitOfWork], poll: Poll, statement: str) -
         organization,
         term,
     )
-    audit.log_event(ctx, "election.stood", poll, {"participant": member.number}, statement=statement)
+    audit.log_event(
+        ctx, "election.candidate_added", poll, {"participant": member.number}, statement=statement
+    )
     opening.refresh_poll_card(tx, poll)
     return views.render_candidacy_saved(poll, statement)
 
@@ -197,7 +199,7 @@ def withdraw_candidate(ctx: CommandContext[UnitOfWork], named_poll: Poll, candid
     """Withdraw a candidate. Votes for them pass to each voter's next choice."""
     tx, poll = ctx.tx, get_latest_poll(ctx.tx, named_poll.subject)
     elections.edit_candidate(tx, candidate).status = CandidateStatus.WITHDREW
-    audit.log_event(ctx, "election.withdrew", poll, {"participant": candidate.participant})
+    audit.log_event(ctx, "election.candidate_withdrawn", poll, {"participant": candidate.participant})
     opening.refresh_poll_card(tx, poll)
     return views.render_candidacy_withdrawn(poll, make_undo_buttons(ctx, WithdrawCandidacy, poll=poll.key))
 
@@ -216,6 +218,6 @@ def undo_withdrawal(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]) 
     opening.require_open(poll, ctx.now)
     require_ballot_space(candidates, candidate)
     elections.edit_candidate(tx, candidate).status = CandidateStatus.STANDING
-    audit.log_event(ctx, "election.stood", poll, {"participant": candidate.participant})
+    audit.log_event(ctx, "election.candidate_added", poll, {"participant": candidate.participant})
     opening.refresh_poll_card(tx, poll)
     return Reply.from_text(Text("You stand again."))

@@ -57,7 +57,7 @@ def expire_terms(ctx: CommandContext[UnitOfWork], command: ExpireTerms) -> Reply
     for member in outgoing:
         after = Office.after_term(member)
         offices.change_office(ctx, member, after, ChangeAuthority.TERM_END)
-        seq = _log_office_change(ctx, "member.released", member.number, after)
+        seq = _log_office_change(ctx, "member.term_expired", member.number, after)
         change_notices.add_change_notice(ctx, seq, member.name, [member.person_id])
         previous = {"role": member.role, "votes": member.can_vote, "terms": member.term_count}
         before.append(
@@ -82,7 +82,7 @@ def undo_expire_terms(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any]
             Role(saved["was"]["role"]), datetime.fromisoformat(saved["until"]), saved["was"]["votes"]
         )
         offices.restore_term(ctx, member, office, saved["was"]["terms"])
-        _log_office_change(ctx, "member.kept", member.number, office)
+        _log_office_change(ctx, "member.term_restored", member.number, office)
         change_notices.retract_change_notice(tx, member.group_id, saved["seq"], ctx.now)
     pinned_card.refresh_pinned_card(tx, ctx.group.id)
     ctx.emit(MembersChanged(tuple(member.number for member, _ in restorable)))

@@ -127,7 +127,7 @@ def withdraw_candidacy(ctx: CommandContext[UnitOfWork], command: WithdrawCandida
     if not candidate.is_nominated:
         return candidacy.withdraw_candidate(ctx, poll, candidate)
     elections.edit_candidate(ctx.tx, candidate).status = CandidateStatus.DECLINED
-    audit.log_event(ctx, "election.nomination-declined", poll)
+    audit.log_event(ctx, "election.nomination_declined", poll)
     return Reply.from_text(
         Text("You have declined the nomination. You can still stand until nominations close.")
     )

@@ -206,7 +206,7 @@ def _seat_winners(
         for index in tied:
             elections.edit_candidate(tx, by_option[index]).rank = rank
     for rank, candidate in enumerate(winners, 1):
-        award_seat(ctx, poll, election, candidate, "election.won")
+        award_seat(ctx, poll, election, candidate, "election.seat_assigned")
         row = elections.edit_candidate(tx, candidate)
         row.status, row.rank, row.has_seat = CandidateStatus.ELECTED, rank, True
     for candidate in outgoing:
@@ -259,6 +259,6 @@ def _end_term(
     if offices.end_term(ctx, member, election.awarded_role):
         elections.edit_candidate(tx, candidate).term_ended = True
         facts = {"participant": member.number, **Office.after_term(member).audit_facts}
-        seq = audit.log_event(ctx, "election.term-ended", poll, facts, actor=None)
+        seq = audit.log_event(ctx, "election.term_ended", poll, facts, actor=None)
         change_notices.add_change_notice(ctx, seq, member.name, [member.person_id])
     elections.clear_held_seats(tx, member.group_id, member.number)

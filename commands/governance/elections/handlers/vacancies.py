@@ -84,7 +84,9 @@ def update_offers(ctx: CommandContext[UnitOfWork], election: Election) -> None:
             row = elections.edit_candidate(tx, candidate)
             row.status, row.offered_at = CandidateStatus.OFFERED, ctx.now
             poll = lookup.get_latest_poll(tx, election.key)
-            audit.log_event(ctx, "election.asked", poll, {"participant": candidate.participant}, actor=None)
+            audit.log_event(
+                ctx, "election.vacancy_offered", poll, {"participant": candidate.participant}, actor=None
+            )
             outbox.schedule_job(tx, EXPIRE_OFFERS_JOB, str(election.group_id), ctx.now + OFFER_PERIOD)
             delivery_log.wake_participants(tx, election.group_id, [candidate.participant], ctx.now)
             delivery_log.wake_coordinators(tx, election.group_id, ctx.now)
@@ -106,7 +108,7 @@ def accept_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candi
     if leaver is not None and leaver.ended_at is not None:
         offices.end_term(ctx, leaver, election.awarded_role)
     elections.edit_candidate(tx, leavers[0]).has_seat = False
-    if entry := results.award_seat(ctx, poll, election, candidate, "election.followed"):
+    if entry := results.award_seat(ctx, poll, election, candidate, "election.vacancy_filled"):
         offices.announce_change(ctx, entry)
     row = elections.edit_candidate(tx, candidate)
     row.status, row.has_seat = CandidateStatus.SUCCEEDED, True
@@ -117,7 +119,7 @@ def accept_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candi
 def decline_vacancy(ctx: CommandContext[UnitOfWork], poll: Poll, candidate: Candidate) -> Reply:
     """Decline a vacant seat, which is then offered to the next runner-up."""
     elections.edit_candidate(ctx.tx, candidate).status = CandidateStatus.DECLINED
-    audit.log_event(ctx, "election.declined", poll, {"participant": candidate.participant})
+    audit.log_event(ctx, "election.vacancy_declined", poll, {"participant": candidate.participant})
     update_offers(ctx, elections.get_by_key(ctx.tx, poll.subject))
     return Reply.from_text(Text("Thank you. You do not take this place."))
 

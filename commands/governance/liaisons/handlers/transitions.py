@@ -38,7 +38,7 @@ OFFER_CARD_KIND = "request offer"
 """The card of an open offer. Its subject is the request's key."""
 RESPONSE_CARD_KIND = "request answer"
 """The card that announces a response. Its subject is `<request key>/<event id>`."""
-UNDONE_AUDIT_KIND = "request.undone"
+UNDONE_AUDIT_KIND = "liaison.undone"
 
 
 class LiaisonChanges(TypedDict, total=False):
@@ -151,7 +151,7 @@ def apply_event(
             ctx,
             side,
             side.group_id if kind is LiaisonEventKind.LAPSED else group_id,
-            f"request.{kind}",
+            f"liaison.{kind}",
             facts,
         )
         is_bystander = updated.state == LiaisonStatus.OFFERED and side.group_id != request.sender_id

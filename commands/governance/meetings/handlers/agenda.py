@@ -191,7 +191,7 @@ def add_agenda_item(ctx: CommandContext[UnitOfWork], command: AddAgendaItem) -> 
     elif other_business is not None:
         position = other_business.position
         tx.get_one(AgendaItemRow, other_business.id).position = position + 1
-    seq = audit.log_event(ctx, "meeting.topic", meeting, text=command.text)
+    seq = audit.log_event(ctx, "meeting.agenda_item_added", meeting, text=command.text)
     tx.add(
         AgendaItemRow(
             group_id=meeting.group_id,

@@ -97,7 +97,9 @@ def edit_agenda_item(ctx: CommandContext[UnitOfWork], command: EditAgendaItem) -
         order = [*others[:position], item, *others[position:]]
     minutes = command.minutes or item.minutes
     require_change((item.text, item.minutes, items), (command.text or item.text, minutes, order))
-    seq = audit.log_event(ctx, "meeting.topic-edited", meeting, {"topic": item.text_seq}, text=command.text)
+    seq = audit.log_event(
+        ctx, "meeting.agenda_item_edited", meeting, {"topic": item.text_seq}, text=command.text
+    )
     row = tx.get_one(AgendaItemRow, item.id)
     row.text_seq, row.minutes = seq if command.text else item.text_seq, minutes
     if command.place:
@@ -116,7 +118,7 @@ def remove_agenda_item(ctx: CommandContext[UnitOfWork], command: RemoveAgendaIte
     meeting = command.meeting
     item = _get_editable_item(ctx, meeting, command.topic)
     seq = audit.log_event(
-        ctx, "meeting.topic-removed", meeting, {"topic": item.text_seq}, reason=command.reason
+        ctx, "meeting.agenda_item_removed", meeting, {"topic": item.text_seq}, reason=command.reason
     )
     ctx.tx.delete(ctx.tx.get_one(AgendaItemRow, item.id))
     _refresh_cards(ctx, meeting)
@@ -136,7 +138,7 @@ def undo_remove_item(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any])
     text = audit.find_personal_value(ctx.tx, meeting.group_id, before["topic"]["text_seq"], "text") or ""
     agenda.validate_new_item(agenda_items.list_for_meeting(ctx.tx, meeting.id), text)
     ctx.tx.add(AgendaItemRow(group_id=meeting.group_id, **before["topic"]))
-    audit.log_event(ctx, "meeting.topic-restored", meeting, {"topic": before["topic"]["text_seq"]})
+    audit.log_event(ctx, "meeting.agenda_item_restored", meeting, {"topic": before["topic"]["text_seq"]})
     _refresh_cards(ctx, meeting)
     change_notices.retract_change_notice(ctx.tx, meeting.group_id, before["seq"], ctx.now)
     return Reply.from_text(Text("The topic is on the agenda again."))

@@ -39,5 +39,5 @@ def confirm_meeting(ctx: CommandContext[UnitOfWork], command: ConfirmMeeting) ->
     if not meeting.is_confirmed:
         meeting.is_confirmed = True
         meetings.mark_changed(ctx.tx, meeting, ctx.now)
-        audit.log_event(ctx, "meeting.kept", meeting)
+        audit.log_event(ctx, "meeting.confirmed", meeting)
     return Reply((StatusLine(Text("It takes place:"), format_title_and_time(meeting, ctx.group.name)),))

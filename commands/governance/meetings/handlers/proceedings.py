@@ -58,7 +58,7 @@ def begin_meeting(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meetin
         if earlier.approved_at is None:
             approve_minutes(ctx, group, earlier)
     agenda.freeze_agenda(ctx, group, meeting)
-    seq = audit.log_event(ctx, "meeting.began", meeting, actor=None)
+    seq = audit.log_event(ctx, "meeting.started", meeting, actor=None)
     meeting.state, meeting.began_at, meeting.began_seq = MeetingStatus.RUNNING, ctx.now, seq
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
     schedule_meeting_jobs(ctx, meeting)
@@ -109,7 +109,7 @@ def approve_minutes(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meet
         members = {"sha256": members_hash} if is_public and members_hash != public_hash else None
         audit.log_event(
             ctx,
-            "meeting.approved",
+            "meeting.minutes_approved",
             meeting,
             {"sha256": public_hash if is_public else members_hash},
             actor=None,
@@ -152,7 +152,7 @@ def take_up_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
         )
     speakers.clear_queue(tx, meeting.id)
     tx.get_one(AgendaItemRow, chosen.id).taken_at = ctx.now
-    audit.log_event(ctx, "meeting.moved", meeting, {"topic": chosen.position})
+    audit.log_event(ctx, "meeting.agenda_item_started", meeting, {"topic": chosen.position})
     meetings.refresh_card(tx, meeting)
     return Reply(render_chair_controls(ctx, meeting))
 
@@ -165,7 +165,7 @@ def _resume_meeting(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Reply:
     meeting.state, meeting.ended_at, meeting.ended_seq = MeetingStatus.RUNNING, None, 0
     meetings.mark_changed(ctx.tx, meeting, ctx.now)
     item = load_session(ctx.tx, ctx.group, meeting).current_item
-    audit.log_event(ctx, "meeting.moved", meeting, {"topic": item.position})
+    audit.log_event(ctx, "meeting.agenda_item_started", meeting, {"topic": item.position})
     schedule_meeting_jobs(ctx, meeting)
     return Reply(render_chair_controls(ctx, meeting))
 

@@ -165,7 +165,7 @@ def _add_meeting(
         changed_at=ctx.now,
     )
     ctx.tx.save(meeting)
-    audit.log_event(ctx, "meeting.planned", meeting, _make_audit_facts(meeting))
+    audit.log_event(ctx, "meeting.scheduled", meeting, _make_audit_facts(meeting))
     post_scheduled_event(ctx, meeting)
     return announce_when_due(ctx, meeting)
 
@@ -335,7 +335,7 @@ def undo_meeting_change(ctx: CommandContext[UnitOfWork], before: Mapping[str, An
         schedule_meeting_jobs(ctx, next_meeting)
     meeting.sqlmodel_update(original)
     meetings.mark_changed(tx, meeting, ctx.now)
-    seq = audit.log_event(ctx, "meeting.as-before", meeting, _make_audit_facts(meeting))
+    seq = audit.log_event(ctx, "meeting.schedule_restored", meeting, _make_audit_facts(meeting))
     if before["answers"] is not None:
         since = datetime.fromisoformat(before["at"])
         answered = (

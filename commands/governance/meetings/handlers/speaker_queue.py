@@ -144,6 +144,6 @@ def give_floor(ctx: CommandContext[UnitOfWork], command: GiveFloor) -> Reply:
         )
     mark_present(ctx, meeting, participant)
     mark_present(ctx, meeting, ctx.membership.number)
-    audit.log_event(ctx, "meeting.spoke", meeting, member_facts={"participant": participant})
+    audit.log_event(ctx, "meeting.speaker_called", meeting, member_facts={"participant": participant})
     _fix_next_speaker(ctx, meeting)
     return Reply(render_chair_controls(ctx, meeting))

@@ -102,7 +102,7 @@ def _record_response(
     Call this before editing the item, so that nobody is asked to make the edit again.
     """
     facts = {"resolution": resolution.value}
-    seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=_format_for_group(ctx, text))
+    seq = audit.log_event(ctx, "objection.responded", objection, facts, answer=_format_for_group(ctx, text))
     objections.record_response(ctx.tx, objection.id, resolution, ctx.membership.number, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     author = {lookup.find_author_number(ctx, objection)}

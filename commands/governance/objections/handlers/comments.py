@@ -208,7 +208,7 @@ def respond_to_comments(ctx: CommandContext[UnitOfWork], command: RespondToObjec
     facts: dict[str, AuditValue] = {"resolution": command.resolution.value}
     if others:
         facts["others"] = [comment.short_id for comment in others]
-    seq = audit.log_event(ctx, "objection.answered", first, facts, answer=command.text)
+    seq = audit.log_event(ctx, "objection.responded", first, facts, answer=command.text)
     status = ObjectionStatus.HELD if poll.publishes_together else ObjectionStatus.ANSWERED
     answered = sum(
         comments.respond_to_identical(

@@ -51,7 +51,7 @@ from storage.polls import alternates, polls, voter_rolls
 from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
-REWORDED_KIND = "objection.reworded"
+REWORDED_KIND = "objection.edited"
 DAILY_COMMENT_QUOTA = DailyQuota(
     member=10,
     new_member=3,
@@ -358,7 +358,7 @@ def support_objection(ctx: CommandContext[UnitOfWork], command: SupportObjection
     """Add the caller as a supporter of someone else's objection."""
     objection = command.objection
     permissions.require_can_support(ctx, objection)
-    audit.log_event(ctx, "objection.signed", objection)
+    audit.log_event(ctx, "objection.supported", objection)
     objections.set_support(ctx.tx, objection.id, ctx.membership.number)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     return Reply.from_text(Text("You support this objection."))
@@ -376,7 +376,7 @@ def respond_to_objection(ctx: CommandContext[UnitOfWork], command: RespondToObje
     if objection.is_public_comment:
         return comments.respond_to_comments(ctx, command)
     facts = {"resolution": resolution.value}
-    seq = audit.log_event(ctx, "objection.answered", objection, facts, answer=command.text)
+    seq = audit.log_event(ctx, "objection.responded", objection, facts, answer=command.text)
     objections.record_response(ctx.tx, objection.id, resolution, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     if objection.list_post:
@@ -392,7 +392,7 @@ def resolve_objection(ctx: CommandContext[UnitOfWork], command: ResolveObjection
     """Mark the caller's objection as resolved, and invite them to vote again."""
     objection = command.objection
     permissions.require_can_resolve(ctx, objection)
-    _settle_objection(ctx, objection, "objection.accepted", ObjectionStatus.RESOLVED)
+    _settle_objection(ctx, objection, "objection.resolved", ObjectionStatus.RESOLVED)
     _notify(ctx, objection, objection.responded_by, objection.raised_by)
     return Reply(
         cards.render_resolved(
@@ -418,7 +418,7 @@ def maintain_objection(ctx: CommandContext[UnitOfWork], command: MaintainObjecti
     """Reopen the caller's objection after a response, so that it needs another response."""
     objection = command.objection
     permissions.require_can_maintain(ctx, objection)
-    audit.log_event(ctx, "objection.kept", objection, actor=objection.raised_by)
+    audit.log_event(ctx, "objection.maintained", objection, actor=objection.raised_by)
     objections.set_status(ctx.tx, objection.id, ObjectionStatus.OPEN)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     _notify(ctx, objection, objection.proposer, objection.raised_by)
@@ -437,7 +437,7 @@ def overrule_objection(ctx: CommandContext[UnitOfWork], command: OverruleObjecti
     """Overrule an objection as a neutral facilitator, and notify its author of the reason."""
     objection, actor = command.objection, ctx.membership.number
     permissions.require_can_overrule(ctx, objection)
-    seq = audit.log_event(ctx, "objection.ruled", objection, ruling=command.text)
+    seq = audit.log_event(ctx, "objection.overruled", objection, ruling=command.text)
     objections.overrule_objection(ctx.tx, objection.id, actor, seq)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     _notify(ctx, objection, lookup.find_author_number(ctx, objection), actor)
@@ -457,7 +457,7 @@ def escalate_comment(ctx: CommandContext[UnitOfWork], command: EscalateComment) 
     """Turn a non-voter's comment into a blocking objection in their name."""
     objection = command.objection
     permissions.require_can_escalate(ctx, objection)
-    audit.log_event(ctx, "objection.treated", objection)
+    audit.log_event(ctx, "objection.escalated", objection)
     objections.treat_as_objection(ctx.tx, objection.id)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     poll = polls.find_in_any_group(ctx.tx, objection.poll_key)
@@ -485,7 +485,7 @@ def withdraw_objection(ctx: CommandContext[UnitOfWork], command: WithdrawObjecti
             )
         )
     assert participant is not None, "who supports it has a number"
-    audit.log_event(ctx, "objection.unsigned", objection, actor=participant)
+    audit.log_event(ctx, "objection.support_withdrawn", objection, actor=participant)
     objections.set_support(ctx.tx, objection.id, participant, is_withdrawn=True)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
     undo = make_inverse_buttons(

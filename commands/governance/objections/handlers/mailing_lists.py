@@ -25,7 +25,7 @@ from storage.objections import objections
 from storage.objections.objections import ObjectionRow, ObjectionStatus
 from storage.session import UnitOfWork
 
-EMAILED_KIND: Final = "objection.mailed"
+EMAILED_KIND: Final = "objection.received_by_email"
 _MAX_PARAGRAPHS: Final = 20
 """Limit for appending to a comment, because every longer version stays in the audit log."""
 

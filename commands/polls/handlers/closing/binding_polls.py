@@ -40,7 +40,7 @@ def exclude_withdrawn_candidates(ctx: CommandContext[UnitOfWork], poll: Poll) ->
         return poll
     rules = replace(load_rules(poll.rules), withdrawn=" ".join(map(str, sorted(withdrawn)))).to_json()
     polls.get_poll_row(ctx.tx, poll.id).rules = json.dumps(rules)
-    log_poll_event(ctx, poll, "poll.narrowed", None, {"rules": rules})
+    log_poll_event(ctx, poll, "poll.candidates_excluded", None, {"rules": rules})
     return poll.model_copy(update={"rules": json.dumps(rules)})
 
 
@@ -65,7 +65,7 @@ def carry_out_result(ctx: CommandContext[UnitOfWork], poll_key: str, ending: Pol
         failure = serialize_reply(Reply((Paragraph(error.text), ButtonRow(error.buttons))))
         row = polls.get_poll_row(tx, poll.id)
         row.failure, row.failed_at = failure, ctx.now
-        log_poll_event(proposer_ctx, poll, "poll.not-done", None)
+        log_poll_event(proposer_ctx, poll, "poll.execution_failed", None)
         for person_id in list_failure_recipients(tx, poll):
             delivery_log.wake_planner(tx, person_id, ctx.now, urgent=True)
 

@@ -55,7 +55,7 @@ def _stop_voting(ctx: CommandContext[UnitOfWork], parent: Poll) -> Reply:
             "from": audit_chain.format_timestamp(parent.closes_at),
             "closes": audit_chain.format_timestamp(ctx.now),
         }
-        log_poll_event(ctx, parent, "poll.stopped", ctx.membership.number, facts)
+        log_poll_event(ctx, parent, "poll.closed_early", ctx.membership.number, facts)
         outbox.schedule_job(ctx.tx, CLOSE_JOB, parent.key, ctx.now)
     return Reply.from_text(Text("Voting has ended. The result comes in a moment."))
 

@@ -140,7 +140,7 @@ def _is_counted_later(tx: UnitOfWork, poll: Poll) -> bool:
 
 def _get_cancellation_kind(poll: Poll) -> str:
     """Return the kind of audit entry that records the cancellation of a poll or item."""
-    return "poll.withdrawn" if poll.parent_id is None else "poll.part-withdrawn"
+    return "poll.cancelled" if poll.parent_id is None else "poll.item_cancelled"
 
 
 def reopen_poll(ctx: CommandContext[UnitOfWork], command: ReopenPoll) -> Reply:

@@ -451,7 +451,7 @@ def undo_extension(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]
                 polls.get_poll_row(tx, affected_poll.id).rules = json.dumps(rules.to_json())
                 facts = {**facts, "rules": rules.to_json()} if affected_poll is poll else facts
     polls.delete_change(tx, poll.id, undo_data["seq"])
-    log_poll_event(ctx, poll, "poll.as-before", ctx.membership.number, facts)
+    log_poll_event(ctx, poll, "poll.deadline_restored", ctx.membership.number, facts)
     change_notices.retract_change_notice(tx, poll.group_id, undo_data["seq"], ctx.now)
     return Reply.from_text(Text("This poll closes {closes}.", closes=RelativeTime(closes_at)))
 
@@ -477,7 +477,7 @@ def postpone_for_objection(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         return
     until = ctx.now.replace(second=0, microsecond=0) + TIME_TO_RESPOND
     facts = move_deadline(ctx, poll, until)
-    log_poll_event(ctx, poll, "poll.put-off", None, facts, change=PollChangeKind.POSTPONED)
+    log_poll_event(ctx, poll, "poll.postponed", None, facts, change=PollChangeKind.POSTPONED)
 
 
 def move_deadline(

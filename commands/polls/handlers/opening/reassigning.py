@@ -26,7 +26,7 @@ def reassign_poll(ctx: CommandContext[UnitOfWork], command: ReassignPoll) -> Rep
     reassignments = interests.list_reassignments(tx, poll.id)
     if reassignments and (reassignments[-1][0], reassignments[-1][2]) == (number, new_manager.number):
         raise CommandError(Text("{name} looks after it already.", name=new_manager.name))
-    seq = log_poll_event(ctx, poll, "poll.handed", number, {"to": new_manager.number})
+    seq = log_poll_event(ctx, poll, "poll.reassigned", number, {"to": new_manager.number})
     interests.add_reassignment(tx, poll.id, seq, number, new_manager.number)
     delivery_log.wake_planner(tx, new_manager.person_id, ctx.now)
     return Reply(conflicts.render_poll_reassigned(poll.question, new_manager.name))

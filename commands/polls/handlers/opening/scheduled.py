@@ -49,7 +49,7 @@ def finish_check_in_round(ctx: CommandContext[UnitOfWork], poll: Poll, result: P
         return
     dropped = polls.find_by_key(tx, scheduled.group_id, scheduled.key)
     assert dropped is not None, "a poll is never deleted"
-    seq = _cancel_scheduled(ctx, dropped, "poll.unanswered", PollChangeKind.UNANSWERED)
+    seq = _cancel_scheduled(ctx, dropped, "poll.series_stopped", PollChangeKind.UNANSWERED)
     group_ctx = replace(ctx, group_or_none=people.get_group(tx, poll.group_id))
     proposer_ids = notifications.list_person_ids(tx, poll.group_id, [dropped.proposer])
     change_notices.add_change_notice(
@@ -73,6 +73,6 @@ def _cancel_scheduled(
 
 def cancel_unopenable_poll(ctx: CommandContext[UnitOfWork], poll: Poll, kind: PollChangeKind) -> None:
     """Cancel a scheduled poll that cannot open, and post a card that says why."""
-    _cancel_scheduled(ctx, poll, "poll.dropped", kind)
+    _cancel_scheduled(ctx, poll, "poll.opening_failed", kind)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_card(ctx.tx, CARD_MESSAGE, poll.key, channel, ctx.now)

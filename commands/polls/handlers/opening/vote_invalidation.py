@@ -181,7 +181,7 @@ def record_edit(
 
 
 _AUDIT_KINDS: Mapping[PollChangeKind, str] = {
-    PollChangeKind.AMENDED: "poll.amended",
+    PollChangeKind.AMENDED: "poll.edited",
     PollChangeKind.CORRECTED: "poll.corrected",
     PollChangeKind.TRANSLATED: "poll.translated",
 }

@@ -53,7 +53,7 @@ def exclude_departed_voter(ctx: CommandContext[UnitOfWork], event: MemberDeactiv
         still_counts = not is_awaited or not _keeps_min_quorum(tx, poll, sum(size.seats for size in roll))
         if not still_counts:
             polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
-        seq = log_poll_event(ctx, poll, "poll.gone", None, {"participant": number})
+        seq = log_poll_event(ctx, poll, "poll.voter_departed", None, {"participant": number})
         alternates.exclude_voter(
             tx, poll.id, membership_id, ExclusionReason.LEFT if still_counts else ExclusionReason.GONE, seq
         )
@@ -76,7 +76,7 @@ def restore_returned_voters(ctx: CommandContext[UnitOfWork], numbers: Sequence[i
             roll = grow_roll(get_roll(current), roll_entry.stakeholder, available=roll_entry.available)
             polls.get_poll_row(tx, poll.id).roll_sizes = dump_roll(roll)
         alternates.include_voter(tx, poll.id, departed.membership_id)
-        log_poll_event(ctx, poll, "poll.back", None, {"participant": number})
+        log_poll_event(ctx, poll, "poll.voter_returned", None, {"participant": number})
 
 
 def _keeps_min_quorum(tx: UnitOfWork, poll: Poll, voters: int) -> bool:

@@ -151,7 +151,9 @@ def _restore_member(ctx: CommandContext[UnitOfWork], replaced: ReplacedMember) -
     objections.move_to_member(tx, poll.id, alternate, member)
     voter_rolls.remove_from_roll(tx, poll.id, replaced.alternate_membership_id)
     alternates.restore_absent_voter(tx, poll.id, replaced.membership_id)
-    log_poll_event(ctx, poll, "poll.returned", member, {"participant": member, "alternate": alternate})
+    log_poll_event(
+        ctx, poll, "poll.alternate_revoked", member, {"participant": member, "alternate": alternate}
+    )
 
 
 def merge_claimed_voter(ctx: CommandContext[UnitOfWork], event: MembershipClaimed) -> None:
@@ -185,7 +187,7 @@ def merge_claimed_voter(ctx: CommandContext[UnitOfWork], event: MembershipClaime
         log_poll_event(
             ctx,
             poll,
-            "poll.joined",
+            "poll.voters_merged",
             None,
             {"participant": event.new_participant, "was": event.old_participant},
         )
@@ -248,4 +250,6 @@ def _admit_new_voters(ctx: CommandContext[UnitOfWork], event: MembersChanged) ->
             {"participant": roll_entry.number, "stakeholder": roll_entry.stakeholder}
             for roll_entry in admitted
         ]
-        log_poll_event(ctx, poll, "poll.admitted", None, {"participants": participants, "rules": rules})
+        log_poll_event(
+            ctx, poll, "poll.voters_admitted", None, {"participants": participants, "rules": rules}
+        )

@@ -38,7 +38,7 @@ def remind_voters(ctx: CommandContext[UnitOfWork], command: RemindVoters) -> Rep
         pending_voters.list_pending_person_ids(tx, poll, ctx.now)
     )
     delivery_log.wake_planners(tx, sorted(by_email), ctx.now, urgent=True, repeat=poll.key)
-    log_poll_event(ctx, poll, "poll.nudged", ctx.membership.number)
+    log_poll_event(ctx, poll, "poll.reminder_sent", ctx.membership.number)
     lines: list[LazyText] = [Text("Reminded: the channel sees this poll again.")] if channels else []
     if len(by_email) > delivery_log.WAKE_BATCH_SIZE:  # Counting whom an email reaches would take too long.
         lines.append(Text("People without a chat are reminded in their next e-mail."))

@@ -38,6 +38,6 @@ def restart_voting(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     poll_items.delete_item_ballots(tx, poll.id)
     if poll.visibility == VoteVisibility.SECRET:
         secret_ballots.renew_secret(tx, poll.id, ctx.generate_key())
-    log_poll_event(ctx, poll, "poll.renewed", None, facts, change=PollChangeKind.RENEWED)
+    log_poll_event(ctx, poll, "poll.restarted", None, facts, change=PollChangeKind.RENEWED)
     delivery_log.wake_planners(tx, voters, ctx.now, repeat=poll.key)
     delivery_log.wake_email_members(tx, poll.group_id, ctx.now)

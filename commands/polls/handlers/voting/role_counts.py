@@ -68,7 +68,7 @@ def update_reserved_votes(ctx: CommandContext[UnitOfWork], event: RolesCounted) 
             row.reserved_votes = str(ReservedVotes(unseen))
             rules = apply_quorum(tx, poll, poll.opens_at, poll.closes_at, get_asked_at(poll)).to_json()
             row.rules = json.dumps(rules)
-            log_poll_event(ctx, poll, "poll.admitted", None, {"participants": [], "rules": rules})
+            log_poll_event(ctx, poll, "poll.voters_admitted", None, {"participants": [], "rules": rules})
         elif free - unseen != reserved.lapsed:
             polls.get_poll_row(tx, poll.id).reserved_votes = str(ReservedVotes(free, free - unseen))
             pending_voters.notify_proposer_if_complete(ctx, poll)
@@ -114,5 +114,5 @@ def move_voter_to_stakeholder(ctx: CommandContext[UnitOfWork], event: Stakeholde
         row = polls.get_poll_row(tx, poll.id)
         row.roll_sizes, row.reserved_votes = dump_roll(roll), str(reserved)
         facts: dict[str, AuditValue] = {"participant": event.participant, "stakeholder": stakeholder}
-        log_poll_event(ctx, poll, "poll.spoke", None, facts)
+        log_poll_event(ctx, poll, "poll.stakeholder_changed", None, facts)
     return join_lines(*unchanged) if unchanged else None

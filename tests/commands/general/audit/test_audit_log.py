@@ -58,7 +58,8 @@ async def test_verification_detects_a_modified_entry(world: World) -> None:
     assert "fit together" in (await ana.send("/record verify")).text
 
     await _tamper(
-        world, "UPDATE audit_entry SET body = replace(body, 'group.set', 'group.sat') WHERE seq = 3"
+        world,
+        "UPDATE audit_entry SET body = replace(body, 'group.setting_changed', 'group.sat') WHERE seq = 3",
     )
 
     assert "Somebody changed the record. Entry 3" in (await ana.send("/record verify")).text

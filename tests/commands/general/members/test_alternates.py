@@ -25,7 +25,7 @@ async def test_alternate_can_accept_a_request(world: World) -> None:
     assert "Substitute: eve" in (await ben.send("/member show")).text
     assert "asks you" not in (await eve.send_dm("/inbox")).text
     assert (await list_audit_kinds(world, "#2"))[-2:] == [
-        "member.alternate_asked",
+        "member.alternate_requested",
         "member.alternate_accepted",
     ]
     assert await list_audit_facts(world, "member.alternate_accepted") == [{"participant": 2, "alternate": 4}]
@@ -183,7 +183,7 @@ async def test_member_who_returns_early_regains_their_vote(world: World) -> None
     assert "Buy tea?" in (await ben.send("/vote")).text
     assert (await eve.send("/poll vote P-1 no")).error_code is ErrorCode.NOT_ALLOWED
     assert "1 of 3 voted" in (await ben.send("/poll vote P-1 yes")).get_post()
-    assert await list_audit_facts(world, "poll.returned") == [{"participant": 2, "alternate": 4}]
+    assert await list_audit_facts(world, "poll.alternate_revoked") == [{"participant": 2, "alternate": 4}]
 
 
 async def test_alternates_ballot_counts_until_the_member_changes_it(world: World) -> None:

@@ -61,7 +61,7 @@ async def test_recall_is_a_seven_day_poll_with_a_quorum_and_a_cooldown(world: Wo
     assert await get_term_ends(world, Role.COORDINATOR) == {"ana": "", "ben": "2028"}
     replacements = [
         (entry["participant"], entry["role"], entry["poll"])
-        for entry in await list_audit_facts(world, "member.replaced")
+        for entry in await list_audit_facts(world, "office.changed_by_vote")
     ]
     assert replacements == [(3, "member", "P-2"), (2, "coordinator", "P-2")]
 

@@ -52,7 +52,9 @@ async def test_statement_text_is_kept_out_of_the_audit_entry(world: World) -> No
     await ben.send('/member declare "I advise Leaf Ltd."')
 
     def query(tx: UnitOfWork) -> str:
-        return "".join(entry.body for entry in audit.iter_entries(tx, 1) if entry.kind == "member.declared")
+        return "".join(
+            entry.body for entry in audit.iter_entries(tx, 1) if entry.kind == "member.interest_declared"
+        )
 
     assert "Leaf" not in await world.read_db(query)
 
@@ -69,7 +71,7 @@ async def test_statement_text_is_kept_out_of_the_audit_entry(world: World) -> No
 async def test_invalid_statement_is_rejected(world: World, line: str, code: ErrorCode) -> None:
     _, ben, _, _ = await open_tea_poll(world)
     assert (await ben.send(line)).error_code is code
-    assert "member.declared" not in await list_audit_kinds(world)
+    assert "member.interest_declared" not in await list_audit_kinds(world)
 
 
 async def test_trailing_poll_id_attaches_the_statement_to_that_poll(world: World) -> None:
@@ -154,7 +156,7 @@ async def test_facilitator_with_an_interest_is_asked_to_reassign_the_poll(world:
     assert reassigned.text.startswith("Handed over to ben:")
     assert "You look after this now:" in (await world.get_actor("ben").send("/me")).text
     assert "Hand it over" not in (await ana.send_dm("/me")).text
-    assert await list_audit_facts(world, "poll.handed") == [{"to": 2}]
+    assert await list_audit_facts(world, "poll.reassigned") == [{"to": 2}]
     assert (await ana.send("/poll handover P-1 @ben")).error_code is ErrorCode.CONFLICT
     assert "ana handed it over to ben." in (await dan.send("/poll show P-1")).text
 
@@ -188,7 +190,7 @@ async def test_invalid_reassignments_are_rejected(world: World) -> None:
         rejected = await world.get_actor(name).send(line)
         assert rejected.error_code is code, line
         assert expected in rejected.text
-        assert await list_audit_facts(world, "poll.handed") == []
+        assert await list_audit_facts(world, "poll.reassigned") == []
 
 
 async def test_facilitator_with_an_interest_cannot_overrule_objections(world: World) -> None:

@@ -169,7 +169,9 @@ async def test_ambiguous_designation_must_say_whether_the_proposal_is_adopted(wo
     await world.get_actor("dan").send('/decision challenge D-1 "Money"')
     response = await ana.send('/decision answer D-1 "You are right" means:"not adopted"')
     assert response.text.startswith("Changed: Not adopted (Dissent).")
-    assert [entry["adopted"] for entry in await list_audit_facts(world, "decision.answered")] == ["no"]
+    assert [entry["adopted"] for entry in await list_audit_facts(world, "decision.challenge_answered")] == [
+        "no"
+    ]
 
 
 async def test_casting_vote_is_recorded_as_a_determined_outcome(world: World) -> None:
@@ -208,7 +210,7 @@ async def test_ietf_appeal_goes_through_every_stage(world: World) -> None:
             ).error_code is ErrorCode.NOT_ALLOWED
         assert (await cleo.send(f'/decision rule D-1 confirmed "{body} finds no error"')).ok
     assert "There is no further appeal." in (await dan.send('/decision appeal D-1 "No"')).text
-    assert (await list_audit_kinds(world, "D-1")).count("decision.ruled") == 3
+    assert (await list_audit_kinds(world, "D-1")).count("decision.appeal_decided") == 3
     assert "fit together" in (await eve.send("/record verify")).text
 
 
@@ -254,7 +256,7 @@ async def test_gnso_appeal_needs_support(world: World) -> None:
     assert "The liaison of the chartering organization decides by" in read_poll_card(world)
     assert (await cleo.send('/decision rule D-1 set-aside "Say why the fund is enough"')).ok
     assert "Set aside on appeal." in read_poll_card(world)
-    assert await list_audit_facts(world, "decision.ruled") == [
+    assert await list_audit_facts(world, "decision.appeal_decided") == [
         {"disposition": "set-aside", "appeal_until": ""}
     ]
     assert (await determine_outcome(ana, "divergence")).ok, "it can be declared anew"

@@ -72,7 +72,7 @@ async def test_election_runs_from_nominations_to_filling_a_vacancy(world: World)
     assert "Term ended" in (await eve.send("/inbox")).text
     assert "coordinator until Sun 31 Dec 2028" in (await chi.send("/inbox")).text
     assert "ben: second term." in (await dan.send("/member show @ben")).text
-    assert [entry["participant"] for entry in await list_audit_facts(world, "election.term-ended")] == [5]
+    assert [entry["participant"] for entry in await list_audit_facts(world, "election.term_ended")] == [5]
 
     assert (await chi.send("/member leave")).ok
     assert "offered to dan" in (await ana.send("/inbox")).text
@@ -316,6 +316,6 @@ async def test_rotation_draw_respects_the_affiliation_limit(world: World) -> Non
     plain = [*draw_order([DRAW_SEED], 6)]
     late = [number for number in plain if 2 <= number <= 5][2:]
     assert plain[-2:] != late, "else this would prove nothing"
-    assert (await list_audit_facts(world, "rota.drawn"))[0]["order"] == [
+    assert (await list_audit_facts(world, "rotation.drawn"))[0]["order"] == [
         participant for participant in plain if participant not in late
     ] + late

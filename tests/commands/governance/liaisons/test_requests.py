@@ -29,7 +29,7 @@ async def read_public_page(world: World, address: str, path: str, **arguments: s
 async def list_liaison_entries(world: World, group_id: int) -> list[tuple[str, bool]]:
     """List the kind of each liaison entry in a group's audit log, and whether its own member made it."""
     entries = await world.read_db(lambda tx: list(audit.iter_entries(tx, group_id)))
-    return [(entry.kind, entry.actor is not None) for entry in entries if entry.kind.startswith("request.")]
+    return [(entry.kind, entry.actor is not None) for entry in entries if entry.kind.startswith("liaison.")]
 
 
 async def test_consultation_result_is_sent_back_as_the_response(world: World) -> None:
@@ -69,7 +69,7 @@ async def test_consultation_result_is_sent_back_as_the_response(world: World) ->
         await list_liaison_entries(world, 2),
     )
     assert [kind for kind, _ in sender_entries] == [kind for kind, _ in recipient_entries]
-    assert (sender_entries[0], recipient_entries[0]) == (("request.asked", True), ("request.asked", False))
+    assert (sender_entries[0], recipient_entries[0]) == (("liaison.sent", True), ("liaison.sent", False))
     assert "Request sent: Another group" in (await dan.send("/record show Q-1", TEAM)).text
 
 

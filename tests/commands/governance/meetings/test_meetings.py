@@ -67,7 +67,7 @@ async def test_meeting_builds_its_agenda_and_minutes_automatically(world: World)
     await world.advance(days=15)
     assert "Approved Thu 17 Dec." in (await dan.send("/meeting show M-1")).text
     assert "These minutes are approved." in (await dan.send('/meeting note M-1 "Or tents"')).text
-    assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.approved"
+    assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.minutes_approved"
 
 
 async def test_recurring_meeting_runs_without_interaction_and_survives_a_restart(world: World) -> None:

@@ -89,15 +89,15 @@ async def test_gnso_council_minutes_are_approved_by_silence(world: World) -> Non
     await chair.send('/action "Ask your stakeholder group" @clerk "7 january"')
     await chair.send("/meeting take M-1 end")
     await world.advance_to(datetime(2026, 12, 31, 16, 0, tzinfo=UTC))
-    assert "meeting.approved" not in await list_audit_kinds(world)
+    assert "meeting.minutes_approved" not in await list_audit_kinds(world)
     await world.advance(hours=2)
     assert "Approved Thu 31 Dec." in (await chair.send("/meeting show M-1")).text
-    assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.approved"
+    assert (await list_audit_kinds(world, "M-1"))[-1] == "meeting.minutes_approved"
 
     # Approved minutes no longer change, and the audit log holds their hash.
     approved = (await chair.send("/meeting show M-1 text")).text
     assert "clerk, due Thursday 7 January 2027" in approved
-    (entry,) = await list_audit_facts(world, "meeting.approved")
+    (entry,) = await list_audit_facts(world, "meeting.minutes_approved")
     assert entry["sha256"] == audit_chain.hash_entry(approved)
     await world.get_actor("newcomer").send("/join government")
     await chair.send('/action edit A-1 due:"9 january"')

@@ -42,7 +42,7 @@ async def test_availability_poll_schedules_the_meeting(world: World) -> None:
         await ana.send(f'/poll "When do we meet?" {options} method:availability again:yes')
     await ben.send("/vote P-2 9 dec 17:00")
     await world.advance(days=2)
-    assert (await list_audit_kinds(world)).count("meeting.planned") == 3
+    assert (await list_audit_kinds(world)).count("meeting.scheduled") == 3
     assert "Tea meets\nBegins Wed 9 Dec, 17:00" in (await ben.send("/meeting show M-3")).text
 
 

@@ -52,7 +52,7 @@ async def test_facilitator_can_accept_only_the_amendment_they_have_read(world: W
     await ana.send("/objection show O-1")
     assert (await ana.click("Use this wording")).ok
     assert await get_item_text(world, "2") == ("Fees", "Transfers are free.")
-    assert (await list_audit_facts(world, "poll.amended"))[0]["objection"] == "O-1"
+    assert (await list_audit_facts(world, "poll.edited"))[0]["objection"] == "O-1"
     assert "Adopt the report" in (await ben.send("/me")).text, "his vote was for other words"
     assert "The part has this wording now." in (await cleo.send("/me")).text
     assert (await cleo.click("Yes, resolved")).ok
@@ -86,7 +86,7 @@ async def test_original_text_can_win_the_amendment_vote(world: World) -> None:
     for actor in (ana, ben, cleo):
         assert (await actor.send('/vote P-2 "3 > 1"')).ok
     await world.advance(days=7, minutes=1)
-    assert await list_audit_facts(world, "poll.amended") == []
+    assert await list_audit_facts(world, "poll.edited") == []
     assert "Members chose to keep the text: P-2" in (await cleo.send("/me")).text
 
 
@@ -150,4 +150,4 @@ async def test_debian_init_system_vote_gives_the_published_result(world: World) 
     await asyncio.gather(*map(world.dispatch, votes))
     assert "425 of 425 voted." in "".join((await advance_past_election(world)).posts)
     assert await get_item_text(world, "2") == ("Systemd but we support exploring alternatives", "")
-    assert len(await list_audit_facts(world, "objection.answered")) == 7
+    assert len(await list_audit_facts(world, "objection.responded")) == 7

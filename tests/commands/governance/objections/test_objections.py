@@ -89,8 +89,8 @@ async def test_repeating_an_objection_after_a_response_maintains_it(world: World
     assert (await cleo.send(OBJECT_COMMAND)).text == "Nothing was changed."
     assert await list_audit_kinds(world, "O-1") == [
         "objection.raised",
-        "objection.answered",
-        "objection.kept",
+        "objection.responded",
+        "objection.maintained",
     ]
 
 
@@ -119,7 +119,7 @@ async def test_object_vote_raises_an_objection_and_another_vote_withdraws_it(wor
     assert await list_audit_kinds(world, "O-1") == [
         "objection.raised",
         "objection.withdrawn",
-        "objection.reworded",
+        "objection.edited",
     ]
 
 
@@ -173,7 +173,7 @@ async def test_objection_on_the_last_day_extends_the_poll_once(world: World) -> 
     assert (await cleo.send(OBJECT_COMMAND)).ok
     assert "later than planned: there is a new objection." in read_poll_card(world)
     closes = world.now + timedelta(hours=48)
-    assert [entry["closes"] for entry in await list_audit_facts(world, "poll.put-off")] == [
+    assert [entry["closes"] for entry in await list_audit_facts(world, "poll.postponed")] == [
         f"{closes:%Y-%m-%dT%H:%M}:00.000000Z"
     ]
     await ana.send('/object O-1 answer "Page 2" stays')
@@ -190,7 +190,7 @@ async def test_charter_can_disable_the_extension(world: World) -> None:
     await ana.send('/call "Adopt?"')
     await world.advance(days=6, hours=20)
     assert (await world.get_actor("cleo").send(OBJECT_COMMAND)).ok
-    assert await list_audit_facts(world, "poll.put-off") == []
+    assert await list_audit_facts(world, "poll.postponed") == []
     await world.advance(hours=4)
     assert "Did not pass." in read_poll_card(world)
 

@@ -9,7 +9,6 @@ import pytest
 from commands.polls.rules.elections import ElectionResult, count_election
 from commands.polls.rules.methods import VotingMethod
 from commands.polls.rules.poll_rules import PollRules, TallyMethod
-from tests.support.poll_cases import load_examples
 from tests.support.published_elections import KUBERNETES
 from tests.support.published_elections import parse_ballots as parse_ranking_shorthand
 

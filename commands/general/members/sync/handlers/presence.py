@@ -142,14 +142,14 @@ def _deactivate_member(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     memberships.get_membership_row(ctx.tx, member.id).deactivated_at = ctx.now
     outbox.schedule_job(ctx.tx, END_MEMBERSHIP_JOB, str(member.id), ctx.now + LAPSE_PERIOD)
     ctx.emit(MemberDeactivated(member.number))
-    _publish_change(ctx, "place.gone", member)
+    _publish_change(ctx, "sync.member_deactivated", member)
     delivery_log.wake_coordinators(ctx.tx, ctx.group.id, ctx.now)
 
 
 def _reactivate_member(ctx: CommandContext[UnitOfWork], member: Member) -> None:
     memberships.get_membership_row(ctx.tx, member.id).deactivated_at = None
     outbox.cancel_jobs(ctx.tx, END_MEMBERSHIP_JOB, str(member.id))
-    _publish_change(ctx, "place.back", member)
+    _publish_change(ctx, "sync.member_reactivated", member)
 
 
 def _publish_change(ctx: CommandContext[UnitOfWork], kind: str, member: Member) -> None:

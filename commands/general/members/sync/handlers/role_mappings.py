@@ -62,7 +62,7 @@ def add_role_mapping(ctx: CommandContext[UnitOfWork], event: RoleMappingAdded) -
     )
     _update_sync_mode(ctx)
     facts = {"role": role.name, "stakeholder": event.stakeholder, "part": event.group_role.value}
-    _log_mapping_event(ctx, "place.followed", facts)
+    _log_mapping_event(ctx, "sync.role_mapping_added", facts)
     erased = erased_accounts.filter_erased(tx, role.accounts)
     for account, name in role.accounts.items():
         if account not in erased or people.find_person_id(tx, account) is not None:
@@ -117,7 +117,7 @@ def remove_role_mapping(ctx: CommandContext[UnitOfWork], event: RoleMappingRemov
         ctx.emit(MemberLeft(member.number))
     _update_sync_mode(ctx)
     ctx.emit(RolesCounted(ctx.now))
-    _log_mapping_event(ctx, "place.dropped", {"role": mapping.name})
+    _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": mapping.name})
     return Text("{role} no longer counts here.", role=mapping.name)
 
 
@@ -313,7 +313,7 @@ def _set_stakeholder(
     append_entry(
         ctx.tx,
         ctx.group.id,
-        "member.moved",
+        "member.stakeholder_changed",
         ctx.now,
         actor=member.number,
         subject=f"#{member.number}",
@@ -352,7 +352,7 @@ def replace_deleted_role(ctx: CommandContext[UnitOfWork], command: ReplaceDelete
     role_mappings.delete_mapping(tx, old.id)
     memberships.replace_platform_role(tx, ctx.group.id, old.platform_role_id, role.platform_role_id)
     texts = ctx.emit(RoleMappingAdded(role, old.stakeholder, old.role))
-    _log_mapping_event(ctx, "place.dropped", {"role": old.name})
+    _log_mapping_event(ctx, "sync.role_mapping_removed", {"role": old.name})
     return Reply(tuple(map(Paragraph, texts)))
 
 

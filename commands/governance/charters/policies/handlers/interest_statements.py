@@ -52,7 +52,13 @@ def confirm_statement(ctx: CommandContext[UnitOfWork], command: ConfirmStatement
     if policies.has_statement_request(tx, group_id, number):
         facts = {"participant": number}
         audit.append_entry(
-            tx, group_id, "words.confirmed", ctx.now, actor=number, subject=f"#{number}", facts=facts
+            tx,
+            group_id,
+            "policy.statement_confirmed",
+            ctx.now,
+            actor=number,
+            subject=f"#{number}",
+            facts=facts,
         )
         policies.close_statement_request(tx, group_id, number, ctx.now)
     return Reply.from_text(Text("Your statement stays: “{statement}”", statement=statement))

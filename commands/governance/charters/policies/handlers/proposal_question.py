@@ -50,7 +50,7 @@ def answer_proposal_question(ctx: CommandContext[UnitOfWork], command: AnswerPro
     stored = get_editable_answer(ctx, command.poll)
     require_change(stored.text, command.text)
     seq = audit.log_event(
-        ctx, "words.answered", command.poll, {"question": stored.question}, text=command.text
+        ctx, "policy.question_answered", command.poll, {"question": stored.question}, text=command.text
     )
     policies.set_proposal_answer(ctx.tx, command.poll.id, seq)
     return Reply.from_text(format_saved_notice(command.text))

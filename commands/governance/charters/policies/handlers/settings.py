@@ -97,7 +97,7 @@ def _save_policy(
     row = groups.get_group_row(tx, group.id)
     row.terms, row.proposal_question, row.member_question = policy
     changed = {name: new for name, old, new in zip(_PARAMETERS, before, policy, strict=True) if new != old}
-    audit.append_entry(tx, group.id, "words.set", ctx.now, actor=ctx.membership.number, facts=changed)
+    audit.append_entry(tx, group.id, "policy.changed", ctx.now, actor=ctx.membership.number, facts=changed)
     if "terms" in changed:
         pinned_card.refresh_pinned_card(tx, group.id)
         for meeting in meetings.list_upcoming(tx, group.id, _MAX_MEETINGS_REFRESHED):

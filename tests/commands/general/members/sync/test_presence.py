@@ -41,7 +41,10 @@ async def test_departure_lowers_the_quorum_and_keeps_the_ballot(world: World) ->
     assert "2 of 6 voted" in (await dan.click("No", on="P-1")).get_post()
     await eve.rejoin_workspace()
     assert "Changed: you now vote no." in (await eve.click("No", on="P-1")).text
-    assert (await list_audit_kinds(world, "#5"))[-2:] == ["place.gone", "place.back"]
+    assert (await list_audit_kinds(world, "#5"))[-2:] == [
+        "sync.member_deactivated",
+        "sync.member_reactivated",
+    ]
 
 
 async def test_early_close_ignores_departed_and_absent_members_and_keeps_the_quorum_floor(

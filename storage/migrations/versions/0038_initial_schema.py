@@ -1,0 +1,1989 @@
+"""Create the initial schema.
+
+Versions up to 0037 were development schemas. They cannot be migrated, and their numbers are not used again.
+"""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+from alembic import op
+
+from storage.db.base import UtcDateTime
+
+revision = "0038"
+down_revision = None
+branch_labels = None
+depends_on = None
+
+
+def upgrade() -> None:
+    op.create_table(
+        "api_token",
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("hash", sa.String(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.Column(
+            "scope",
+            sa.Enum("read", "write", name="tokenscope", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column("expires_at", UtcDateTime(), nullable=False),
+        sa.Column("last_used_at", UtcDateTime(), nullable=True),
+        sa.PrimaryKeyConstraint("key", name=op.f("pk_api_token")),
+        sa.UniqueConstraint("hash", name=op.f("uq_api_token_hash")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("api_token", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_api_token_account"), ["account"], unique=False)
+
+    op.create_table(
+        "delegation",
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("issuer_number", sa.Integer(), nullable=False),
+        sa.PrimaryKeyConstraint("account", name=op.f("pk_delegation")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "draft",
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("path", sa.String(), nullable=False),
+        sa.Column("arguments", sa.String(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("key", name=op.f("pk_draft")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("draft", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_draft_created_at"), ["created_at"], unique=False)
+
+    op.create_table(
+        "email_change",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_email_change")),
+        sa.UniqueConstraint("key", name=op.f("uq_email_change_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("email_change", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_email_change_account"), ["account"], unique=False)
+        batch_op.create_index(batch_op.f("ix_email_change_changed_at"), ["changed_at"], unique=False)
+
+    op.create_table(
+        "email_response",
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("in_reply_to", sa.String(), nullable=False),
+        sa.Column("reply", sa.String(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("key", name=op.f("pk_email_response")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("email_response", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_email_response_account"), ["account"], unique=False)
+        batch_op.create_index(batch_op.f("ix_email_response_created_at"), ["created_at"], unique=False)
+
+    op.create_table(
+        "erased_account",
+        sa.Column("hash", sa.String(), nullable=False),
+        sa.PrimaryKeyConstraint("hash", name=op.f("pk_erased_account")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "erasure_secret",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("secret", sa.String(), nullable=False),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_erasure_secret")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "group",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("normalized_name", sa.String(), nullable=False),
+        sa.Column("description", sa.String(), nullable=False),
+        sa.Column("terms", sa.String(), server_default="", nullable=False),
+        sa.Column("proposal_question", sa.String(), server_default="", nullable=False),
+        sa.Column("member_question", sa.String(), server_default="", nullable=False),
+        sa.Column("slug", sa.String(), nullable=False),
+        sa.Column("public_from", UtcDateTime(), nullable=True),
+        sa.Column(
+            "speaker_order",
+            sa.Enum("fair", "asked", name="speakerorder", native_enum=False, length=None),
+            server_default="fair",
+            nullable=False,
+        ),
+        sa.Column("timezone", sa.String(), nullable=False),
+        sa.Column("language", sa.String(), nullable=False),
+        sa.Column(
+            "status",
+            sa.Enum("forming", "active", "closed", name="groupstatus", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column(
+            "role_sync_mode",
+            sa.Enum("", "voters", "parts", name="rolesyncmode", native_enum=False, length=None),
+            server_default="",
+            nullable=False,
+        ),
+        sa.Column(
+            "join_policy",
+            sa.Enum(
+                "open", "approved", "everybody", "roles", name="joinpolicy", native_enum=False, length=None
+            ),
+            nullable=False,
+        ),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.Column("join_limit_lifted_until", UtcDateTime(), nullable=True),
+        sa.Column("audit_seq", sa.Integer(), nullable=False),
+        sa.Column("audit_hash", sa.String(), nullable=False),
+        sa.Column("last_entry_at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_group")),
+        sa.UniqueConstraint("key", name=op.f("uq_group_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("group", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_group_normalized_name"), ["normalized_name"], unique=False)
+        batch_op.create_index(
+            "ix_group_public",
+            ["normalized_name", "id"],
+            unique=False,
+            sqlite_where=sa.text("public_from IS NOT NULL"),
+            postgresql_where=sa.text("public_from IS NOT NULL"),
+        )
+        batch_op.create_index(batch_op.f("ix_group_slug"), ["slug"], unique=False)
+
+    op.create_table(
+        "handled_request",
+        sa.Column("id", sa.String(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.Column("reply", sa.String(), nullable=False),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_handled_request")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("handled_request", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_handled_request_created_at"), ["created_at"], unique=False)
+
+    op.create_table(
+        "job",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("subject", sa.String(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=False),
+        sa.Column("available_at", UtcDateTime(), nullable=False),
+        sa.Column("priority", sa.Integer(), nullable=False),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_job")),
+        sa.UniqueConstraint("kind", "subject", "due_at", name=op.f("uq_job_kind_subject_due_at")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("job", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_job_due_at"), ["due_at"], unique=False)
+        batch_op.create_index("ix_job_queue", ["priority", "available_at", "id"], unique=False)
+
+    op.create_table(
+        "link_attempt",
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("failures", sa.Integer(), nullable=False),
+        sa.Column("attempted_at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("account", name=op.f("pk_link_attempt")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "linked_account",
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("issuer", sa.String(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("linked_at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("account", name=op.f("pk_linked_account")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "outage",
+        sa.Column("address_prefix", sa.String(), nullable=False),
+        sa.Column("started_at", UtcDateTime(), nullable=False),
+        sa.Column("tried_at", UtcDateTime(), nullable=False),
+        sa.Column("delay_seconds", sa.Integer(), nullable=False),
+        sa.Column("reason", sa.String(), nullable=False),
+        sa.PrimaryKeyConstraint("address_prefix", name=op.f("pk_outage")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "outbox",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("subject", sa.String(), nullable=False),
+        sa.Column("address", sa.String(), nullable=False),
+        sa.Column("platform", sa.String(), nullable=False),
+        sa.Column("is_card", sa.Boolean(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "pending",
+                "sending",
+                "sent",
+                "parked",
+                "listed",
+                name="outboxstate",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("is_stale", sa.Boolean(), nullable=False),
+        sa.Column("priority", sa.Integer(), nullable=False),
+        sa.Column("not_before", UtcDateTime(), nullable=False),
+        sa.Column("leased_until", UtcDateTime(), nullable=True),
+        sa.Column("attempts", sa.Integer(), nullable=False),
+        sa.Column("uncertain_at", UtcDateTime(), nullable=True),
+        sa.Column("message_ref", sa.String(), nullable=False),
+        sa.Column("failure", sa.String(), nullable=False),
+        sa.Column("summary_subject", sa.String(), nullable=False),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_outbox")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("outbox", schema=None) as batch_op:
+        batch_op.create_index("ix_outbox_address", ["address", "state"], unique=False)
+        batch_op.create_index(
+            "ix_outbox_card",
+            ["kind", "subject", "address"],
+            unique=True,
+            sqlite_where=sa.text("is_card"),
+            postgresql_where=sa.text("is_card"),
+        )
+        batch_op.create_index(
+            "ix_outbox_failure",
+            ["platform", "state", "not_before"],
+            unique=False,
+            sqlite_where=sa.text("failure <> ''"),
+            postgresql_where=sa.text("failure <> ''"),
+        )
+        batch_op.create_index(
+            "ix_outbox_queue", ["state", "platform", "priority", "not_before", "id"], unique=False
+        )
+        batch_op.create_index("ix_outbox_subject", ["subject", "kind", "state"], unique=False)
+
+    op.create_table(
+        "person",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("language", sa.String(), nullable=False),
+        sa.Column("timezone", sa.String(), nullable=False),
+        sa.Column("platform_locale", sa.String(), server_default="", nullable=False),
+        sa.Column("platform_timezone", sa.String(), server_default="", nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_person")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    op.create_table(
+        "revocation",
+        sa.Column("subject", sa.String(), nullable=False),
+        sa.Column("includes_sessions", sa.Boolean(), nullable=False),
+        sa.Column("revoked_at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("subject", "includes_sessions", name=op.f("pk_revocation")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "sent_email",
+        sa.Column("message_id", sa.String(), nullable=False),
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("poll_keys", sa.Text(), nullable=False),
+        sa.Column("unsubscribe_command", sa.String(), nullable=False),
+        sa.Column("subject", sa.String(), server_default="", nullable=False),
+        sa.Column("digest", sa.String(), server_default="", nullable=False),
+        sa.Column("sent_at", UtcDateTime(), nullable=False),
+        sa.Column("expires_at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("message_id", name=op.f("pk_sent_email")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("sent_email", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_sent_email_account"), ["account"], unique=False)
+        batch_op.create_index(batch_op.f("ix_sent_email_expires_at"), ["expires_at"], unique=False)
+
+    op.create_table(
+        "server_email_quota",
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("day", sa.String(), nullable=False),
+        sa.Column("sent", sa.Integer(), nullable=False),
+        sa.PrimaryKeyConstraint("kind", name=op.f("pk_server_email_quota")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "vault",
+        sa.Column("namespace", sa.String(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("value", sa.String(), nullable=False),
+        sa.PrimaryKeyConstraint("namespace", "key", name=op.f("pk_vault")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "account",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("ref", sa.String(), nullable=False),
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("is_preferred", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("left_channels", sa.Text(), server_default="[]", nullable=False),
+        sa.Column("roles", sa.Text(), server_default="[]", nullable=False),
+        sa.Column("conversation_id", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_account_person_id_person")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_account")),
+        sa.UniqueConstraint("ref", name=op.f("uq_account_ref")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("account", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_account_person_id"), ["person_id"], unique=False)
+
+    op.create_table(
+        "action_item",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum("open", "done", "cancelled", name="actionitemstatus", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("label", sa.String(), nullable=False),
+        sa.Column("normalized_label", sa.String(), nullable=False),
+        sa.Column("poll_short_id", sa.String(), nullable=False),
+        sa.Column("link", sa.String(), nullable=False),
+        sa.Column("result", sa.String(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=True),
+        sa.Column("created_by", sa.Integer(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.Column("assigned_by", sa.Integer(), nullable=False),
+        sa.Column("assigned_at", UtcDateTime(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.Column("sequence", sa.Integer(), nullable=False),
+        sa.Column("ended_at", UtcDateTime(), nullable=True),
+        sa.Column("suspended_by", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_action_item_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_action_item")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_action_item_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_action_item_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("action_item", schema=None) as batch_op:
+        batch_op.create_index("ix_action_item_due", ["group_id", "state", "due_at"], unique=False)
+        batch_op.create_index("ix_action_item_poll", ["group_id", "poll_short_id"], unique=False)
+
+    op.create_table(
+        "audit_entry",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.Column("actor", sa.Integer(), nullable=True),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("subject", sa.String(), nullable=False),
+        sa.Column("body", sa.String(), nullable=False),
+        sa.Column("hash", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_audit_entry_group_id_group")),
+        sa.PrimaryKeyConstraint("group_id", "seq", name=op.f("pk_audit_entry")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("audit_entry", schema=None) as batch_op:
+        batch_op.create_index("ix_audit_entry_actor", ["group_id", "actor", "created_at"], unique=False)
+        batch_op.create_index("ix_audit_entry_group_subject", ["group_id", "subject"], unique=False)
+
+    op.create_table(
+        "card_mention",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_card_mention_group_id_group")),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_card_mention_person_id_person")),
+        sa.PrimaryKeyConstraint("group_id", "person_id", name=op.f("pk_card_mention")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("card_mention", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_card_mention_person_id"), ["person_id"], unique=False)
+
+    op.create_table(
+        "change_notice",
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("entity_key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column("title", sa.String(), nullable=False),
+        sa.Column("is_undone", sa.Boolean(), nullable=False),
+        sa.Column("buttons", sa.String(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_change_notice_person_id_person")),
+        sa.PrimaryKeyConstraint("person_id", "entity_key", name=op.f("pk_change_notice")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("change_notice", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_change_notice_entity_key"), ["entity_key"], unique=False)
+        batch_op.create_index(batch_op.f("ix_change_notice_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "channel",
+        sa.Column("address", sa.String(), nullable=False),
+        sa.Column("shared_address", sa.String(), server_default="", nullable=False),
+        sa.Column("listed_workspace", sa.String(), server_default="", nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("added_at", UtcDateTime(), nullable=False),
+        sa.Column("next_sync_at", UtcDateTime(), nullable=True),
+        sa.Column("synced_at", UtcDateTime(), nullable=True),
+        sa.Column("owner_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_channel_group_id_group")),
+        sa.PrimaryKeyConstraint("address", name=op.f("pk_channel")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("channel", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_channel_group_id"), ["group_id"], unique=False)
+        batch_op.create_index("ix_channel_listed", ["listed_workspace", "group_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_channel_next_sync_at"), ["next_sync_at"], unique=False)
+        batch_op.create_index(batch_op.f("ix_channel_shared_address"), ["shared_address"], unique=False)
+
+    op.create_table(
+        "charter",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("version", sa.Integer(), nullable=True),
+        sa.Column("preset", sa.String(), nullable=False),
+        sa.Column("overrides", sa.String(), nullable=False),
+        sa.Column("rules", sa.String(), nullable=False),
+        sa.Column("proposer", sa.Integer(), nullable=False),
+        sa.Column("proposed_at", UtcDateTime(), nullable=False),
+        sa.Column("adopted_at", UtcDateTime(), nullable=True),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_charter_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_charter")),
+        sa.UniqueConstraint("group_id", "version", name=op.f("uq_charter_group_id_version")),
+        sa.UniqueConstraint("key", name=op.f("uq_charter_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("charter", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_charter_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "digest_schedule",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("audience", sa.String(), nullable=False),
+        sa.Column("rule", sa.String(), nullable=False),
+        sa.Column("starts_at", UtcDateTime(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=True),
+        sa.Column("period_start", UtcDateTime(), nullable=False),
+        sa.Column("period_end", UtcDateTime(), nullable=False),
+        sa.Column("issue_count", sa.Integer(), nullable=False),
+        sa.Column("recipient", sa.String(), server_default="", nullable=False),
+        sa.Column("questions", sa.String(), server_default="", nullable=False),
+        sa.Column("owner_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_digest_schedule_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_digest_schedule")),
+        sa.UniqueConstraint("group_id", "audience", name=op.f("uq_digest_schedule_group_id_audience")),
+        sa.UniqueConstraint("key", name=op.f("uq_digest_schedule_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    op.create_table(
+        "election",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("role", sa.String(), nullable=False),
+        sa.Column("seats", sa.Integer(), nullable=False),
+        sa.Column("term_ends_at", UtcDateTime(), nullable=False),
+        sa.Column("affiliation_limit", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_election_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_election")),
+        sa.UniqueConstraint("key", name=op.f("uq_election_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("election", schema=None) as batch_op:
+        batch_op.create_index("ix_election_term_end", ["group_id", "term_ends_at"], unique=False)
+
+    op.create_table(
+        "glossary_entry",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("normalized_term", sa.String(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("term", sa.String(), nullable=False),
+        sa.Column("definition", sa.String(), nullable=False),
+        sa.Column("author", sa.Integer(), nullable=False),
+        sa.Column("updated_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_glossary_entry_group_id_group")),
+        sa.PrimaryKeyConstraint("group_id", "normalized_term", name=op.f("pk_glossary_entry")),
+        sa.UniqueConstraint("key", name=op.f("uq_glossary_entry_key")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "invitation_quota",
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("day", sa.String(), nullable=False),
+        sa.Column("sent", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["person_id"], ["person.id"], name=op.f("fk_invitation_quota_person_id_person")
+        ),
+        sa.PrimaryKeyConstraint("person_id", name=op.f("pk_invitation_quota")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "liaison_request",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("sender_id", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("sent_at", UtcDateTime(), nullable=False),
+        sa.Column("is_offer", sa.Boolean(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "offered",
+                "waiting",
+                "received",
+                "considered",
+                "under way",
+                "answered",
+                "disputed",
+                "done",
+                "declined",
+                "withdrawn",
+                "lapsed",
+                name="liaisonstatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("assigned_group_id", sa.Integer(), nullable=False),
+        sa.Column("claimed_by", sa.Integer(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["sender_id"], ["group.id"], name=op.f("fk_liaison_request_sender_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_liaison_request")),
+        sa.UniqueConstraint("key", name=op.f("uq_liaison_request_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    op.create_table(
+        "link_code",
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("hash", sa.String(), nullable=False),
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("expires_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_link_code_person_id_person")),
+        sa.PrimaryKeyConstraint("person_id", name=op.f("pk_link_code")),
+        sa.UniqueConstraint("hash", name=op.f("uq_link_code_hash")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "linked_participant",
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["group_id"], ["group.id"], name=op.f("fk_linked_participant_group_id_group")
+        ),
+        sa.PrimaryKeyConstraint("account", "group_id", "number", name=op.f("pk_linked_participant")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "mailing_list_request",
+        sa.Column("address", sa.String(), nullable=False),
+        sa.Column("code", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("requested_by", sa.Integer(), nullable=False),
+        sa.Column("requested_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["group_id"], ["group.id"], name=op.f("fk_mailing_list_request_group_id_group")
+        ),
+        sa.PrimaryKeyConstraint("address", name=op.f("pk_mailing_list_request")),
+        sa.UniqueConstraint("code", name=op.f("uq_mailing_list_request_code")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "meeting",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "planned",
+                "running",
+                "ended",
+                "cancelled",
+                name="meetingstatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("title", sa.String(), nullable=False),
+        sa.Column("link", sa.String(), nullable=False),
+        sa.Column("starts_at", UtcDateTime(), nullable=False),
+        sa.Column("duration_minutes", sa.Integer(), nullable=False),
+        sa.Column("recurrence", sa.String(), nullable=False),
+        sa.Column("anchor", UtcDateTime(), nullable=False),
+        sa.Column("created_by", sa.Integer(), nullable=False),
+        sa.Column("planned_at", UtcDateTime(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.Column("sequence", sa.Integer(), nullable=False),
+        sa.Column("is_posted", sa.Boolean(), nullable=False),
+        sa.Column("is_confirmed", sa.Boolean(), nullable=False),
+        sa.Column("began_at", UtcDateTime(), nullable=True),
+        sa.Column("ended_at", UtcDateTime(), nullable=True),
+        sa.Column("approved_at", UtcDateTime(), nullable=True),
+        sa.Column("began_seq", sa.Integer(), nullable=False),
+        sa.Column("ended_seq", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_meeting_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_meeting")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_meeting_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_meeting_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("meeting", schema=None) as batch_op:
+        batch_op.create_index("ix_meeting_start", ["group_id", "state", "starts_at"], unique=False)
+
+    op.create_table(
+        "notification",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("person_id", sa.Integer(), nullable=True),
+        sa.Column("group_id", sa.Integer(), nullable=True),
+        sa.Column(
+            "kind",
+            sa.Enum(
+                "new",
+                "reminder",
+                "overdue",
+                "result",
+                "requested",
+                "digest",
+                name="notificationkind",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("entity_key", sa.String(), nullable=False),
+        sa.Column("short_id", sa.String(), nullable=False),
+        sa.Column("send_at", UtcDateTime(), nullable=False),
+        sa.Column("deadline", UtcDateTime(), nullable=True),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "held",
+                "queued",
+                "sent",
+                "failed",
+                "dropped",
+                name="deliverystate",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column(
+            "reason",
+            sa.Enum(
+                "scheduled",
+                "next_message",
+                "before_deadline",
+                "deadline_near",
+                "urgent",
+                "shared_message",
+                "away",
+                "downtime",
+                "outage",
+                "not_needed",
+                "nothing_to_report",
+                "not_a_member",
+                "no_address",
+                "not_opted_in",
+                "opted_out",
+                "blocked",
+                "bounced",
+                "no_shared_server",
+                "rejected",
+                name="deliveryreason",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("message_subject", sa.String(), nullable=False),
+        sa.Column("address", sa.String(), nullable=False),
+        sa.Column("updated_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_notification_person_id_person")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_notification")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("notification", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_notification_entity_key"), ["entity_key"], unique=False)
+        batch_op.create_index("ix_notification_message", ["address", "message_subject"], unique=False)
+        batch_op.create_index("ix_notification_person", ["person_id", "state"], unique=False)
+        batch_op.create_index(batch_op.f("ix_notification_updated_at"), ["updated_at"], unique=False)
+
+    op.create_table(
+        "notification_settings",
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("frequency", sa.String(), nullable=False),
+        sa.Column("hour", sa.Integer(), nullable=False),
+        sa.Column("quiet_days", sa.String(), nullable=False),
+        sa.Column("was_asked", sa.Boolean(), nullable=False),
+        sa.Column("notified_at", UtcDateTime(), nullable=True),
+        sa.Column("refused_at", UtcDateTime(), nullable=True),
+        sa.Column("is_first_message", sa.Boolean(), server_default=sa.text("1"), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["person_id"], ["person.id"], name=op.f("fk_notification_settings_person_id_person")
+        ),
+        sa.PrimaryKeyConstraint("person_id", name=op.f("pk_notification_settings")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "notified_item",
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("entity_key", sa.String(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("message_subject", sa.String(), nullable=False),
+        sa.Column("position", sa.Integer(), nullable=True),
+        sa.Column("replacement", sa.String(), nullable=False),
+        sa.Column("text_hash", sa.String(), nullable=False),
+        sa.Column("deadline", UtcDateTime(), nullable=True),
+        sa.Column("notified_at", UtcDateTime(), nullable=False),
+        sa.Column("is_delivered", sa.Boolean(), nullable=False),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_notified_item_person_id_person")),
+        sa.PrimaryKeyConstraint("person_id", "entity_key", name=op.f("pk_notified_item")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "parent_link",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("parent_id", sa.Integer(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum("proposed", "agreed", "ended", name="parentlinkstatus", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column("ends_at", UtcDateTime(), nullable=True),
+        sa.Column("reason", sa.String(), nullable=False),
+        sa.Column("changed_by", sa.Integer(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_parent_link_group_id_group")),
+        sa.ForeignKeyConstraint(["parent_id"], ["group.id"], name=op.f("fk_parent_link_parent_id_group")),
+        sa.PrimaryKeyConstraint("group_id", "parent_id", name=op.f("pk_parent_link")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("parent_link", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_parent_link_parent_id"), ["parent_id"], unique=False)
+
+    op.create_table(
+        "poll",
+        sa.Column("purpose", sa.String(), server_default="", nullable=False),
+        sa.Column("subject", sa.String(), server_default="", nullable=False),
+        sa.Column("participant_numbers", sa.String(), server_default="", nullable=False),
+        sa.Column("audit_question", sa.String(), server_default="", nullable=False),
+        sa.Column("needs_half_turnout", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("failure", sa.String(), server_default="", nullable=False),
+        sa.Column("failed_at", UtcDateTime(), nullable=True),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("link", sa.String(), nullable=False),
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("item_number", sa.String(), server_default="", nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "scheduled", "open", "closed", "withdrawn", name="pollstatus", native_enum=False, length=None
+            ),
+            nullable=False,
+        ),
+        sa.Column("question", sa.String(), nullable=False),
+        sa.Column("options", sa.Text(), nullable=False),
+        sa.Column("translations", sa.String(), server_default="", nullable=False),
+        sa.Column("text_versions", sa.String(), server_default="", nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("parent_id", sa.Integer(), nullable=True),
+        sa.Column("previous_poll_id", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("publishes_together", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("item_count", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("checked_membership_id", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("method", sa.String(), nullable=False),
+        sa.Column("edited_at", UtcDateTime(), nullable=True),
+        sa.Column("corrected_at", UtcDateTime(), nullable=True),
+        sa.Column("rules", sa.String(), nullable=False),
+        sa.Column(
+            "visibility",
+            sa.Enum("open", "after", "secret", name="votevisibility", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column("binding", sa.Boolean(), nullable=False),
+        sa.Column("is_check_in", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column(
+            "reasons",
+            sa.Enum("optional", "required", name="reasonpolicy", native_enum=False, length=None),
+            nullable=False,
+        ),
+        sa.Column("roll_sizes", sa.String(), nullable=False),
+        sa.Column("proposer", sa.Integer(), nullable=False),
+        sa.Column("opens_at", UtcDateTime(), nullable=False),
+        sa.Column("closes_at", UtcDateTime(), nullable=False),
+        sa.Column("extended", sa.Boolean(), nullable=False),
+        sa.Column("thread_address", sa.String(), server_default="", nullable=False),
+        sa.Column("meeting_short_id", sa.String(), server_default="", nullable=False),
+        sa.Column("mentions_roles", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("posted_late", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("reminded_at", UtcDateTime(), nullable=True),
+        sa.Column("ended_at", UtcDateTime(), nullable=True),
+        sa.Column("result", sa.String(), nullable=False),
+        sa.Column("result_subject", sa.String(), nullable=False),
+        sa.Column("reserved_votes", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_group_id_group")),
+        sa.ForeignKeyConstraint(["parent_id"], ["poll.id"], name=op.f("fk_poll_parent_id_poll")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_poll")),
+        sa.UniqueConstraint(
+            "group_id", "number", "item_number", name=op.f("uq_poll_group_id_number_item_number")
+        ),
+        sa.UniqueConstraint("key", name=op.f("uq_poll_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("poll", schema=None) as batch_op:
+        batch_op.create_index("ix_poll_group_end", ["group_id", "ended_at"], unique=False)
+        batch_op.create_index("ix_poll_group_failed", ["group_id", "failed_at"], unique=False)
+        batch_op.create_index("ix_poll_group_state", ["group_id", "state"], unique=False)
+        batch_op.create_index(batch_op.f("ix_poll_parent_id"), ["parent_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_poll_result_subject"), ["result_subject"], unique=False)
+        batch_op.create_index(batch_op.f("ix_poll_subject"), ["subject"], unique=False)
+
+    op.create_table(
+        "reminder",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("author", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("for_group", sa.Boolean(), nullable=False),
+        sa.Column("recurrence", sa.String(), nullable=False),
+        sa.Column("recurrence_text", sa.String(), nullable=False),
+        sa.Column("timezone", sa.String(), nullable=False),
+        sa.Column("anchor", UtcDateTime(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=True),
+        sa.Column("fired_at", UtcDateTime(), nullable=True),
+        sa.Column("message_subject", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_reminder_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_reminder")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_reminder_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_reminder_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("reminder", schema=None) as batch_op:
+        batch_op.create_index("ix_reminder_due", ["group_id", "author", "due_at"], unique=False)
+        batch_op.create_index("ix_reminder_fired", ["group_id", "author", "fired_at"], unique=False)
+        batch_op.create_index(
+            "ix_reminder_message",
+            ["message_subject"],
+            unique=False,
+            sqlite_where=sa.text("message_subject <> ''"),
+            postgresql_where=sa.text("message_subject <> ''"),
+        )
+
+    op.create_table(
+        "retention_countdown",
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("is_kept", sa.Boolean(), nullable=False),
+        sa.Column("started_at", UtcDateTime(), nullable=False),
+        sa.Column("is_warned", sa.Boolean(), nullable=False),
+        sa.Column("days", sa.Integer(), nullable=False),
+        sa.Column("counted_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["person_id"], ["person.id"], name=op.f("fk_retention_countdown_person_id_person")
+        ),
+        sa.PrimaryKeyConstraint("person_id", name=op.f("pk_retention_countdown")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "rotation",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("role", sa.String(), nullable=False),
+        sa.Column("rule", sa.String(), nullable=False),
+        sa.Column("anchor", UtcDateTime(), nullable=False),
+        sa.Column("pool", sa.String(), nullable=False),
+        sa.Column("share", sa.String(), nullable=False),
+        sa.Column("holders_per_turn", sa.Integer(), nullable=False),
+        sa.Column("seed", sa.String(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.Column("ended", sa.Boolean(), nullable=False),
+        sa.Column("platform_role", sa.String(), server_default="", nullable=False),
+        sa.Column("platform_role_name", sa.String(), server_default="", nullable=False),
+        sa.Column("participants", sa.String(), server_default="", nullable=False),
+        sa.Column("draw_pool", sa.String(), nullable=False),
+        sa.Column("draw_sources", sa.String(), nullable=False),
+        sa.Column("draw_values", sa.String(), nullable=False),
+        sa.Column("drawn_order", sa.String(), nullable=False),
+        sa.Column("affiliation_limit", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("draw_affiliations", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_rotation_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_rotation")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_rotation_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_rotation_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    op.create_table(
+        "scheduling_poll",
+        sa.Column("poll_key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("title", sa.String(), nullable=False),
+        sa.Column("link", sa.String(), nullable=False),
+        sa.Column("duration_minutes", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_scheduling_poll_group_id_group")),
+        sa.PrimaryKeyConstraint("poll_key", name=op.f("pk_scheduling_poll")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "short_id_counter",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("last_number", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_short_id_counter_group_id_group")),
+        sa.PrimaryKeyConstraint("group_id", "kind", name=op.f("pk_short_id_counter")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "stakeholder",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("normalized_name", sa.String(), nullable=False),
+        sa.Column("position", sa.Integer(), nullable=False),
+        sa.Column("closed", sa.Boolean(), nullable=False),
+        sa.Column("seat_limit", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_stakeholder_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_stakeholder")),
+        sa.UniqueConstraint(
+            "group_id", "normalized_name", name=op.f("uq_stakeholder_group_id_normalized_name")
+        ),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    op.create_table(
+        "statement_request",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_statement_request_group_id_group")),
+        sa.PrimaryKeyConstraint("group_id", "participant", name=op.f("pk_statement_request")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "webhook",
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("host", sa.String(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.Column("owner_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_webhook_group_id_group")),
+        sa.PrimaryKeyConstraint("key", name=op.f("pk_webhook")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("webhook", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_webhook_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "action_assignee",
+        sa.Column("action_item_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["action_item_id"], ["action_item.id"], name=op.f("fk_action_assignee_action_item_id_action_item")
+        ),
+        sa.PrimaryKeyConstraint("action_item_id", "participant", name=op.f("pk_action_assignee")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "agenda_item",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("meeting_id", sa.Integer(), nullable=False),
+        sa.Column("position", sa.Integer(), nullable=False),
+        sa.Column("raised_by", sa.Integer(), nullable=False),
+        sa.Column("text_seq", sa.Integer(), nullable=False),
+        sa.Column("title", sa.String(), nullable=False),
+        sa.Column("short_ids", sa.String(), nullable=False),
+        sa.Column("minutes", sa.Integer(), nullable=False),
+        sa.Column("taken_at", UtcDateTime(), nullable=True),
+        sa.ForeignKeyConstraint(
+            ["meeting_id"], ["meeting.id"], name=op.f("fk_agenda_item_meeting_id_meeting")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_agenda_item")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("agenda_item", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_agenda_item_group_id"), ["group_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_agenda_item_meeting_id"), ["meeting_id"], unique=False)
+
+    op.create_table(
+        "approved_minutes",
+        sa.Column("meeting_id", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("public_text", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["meeting_id"], ["meeting.id"], name=op.f("fk_approved_minutes_meeting_id_meeting")
+        ),
+        sa.PrimaryKeyConstraint("meeting_id", name=op.f("pk_approved_minutes")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "attendance",
+        sa.Column("meeting_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("rsvp", sa.String(), nullable=False),
+        sa.Column("arrived_at", UtcDateTime(), nullable=True),
+        sa.Column("marked_by", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["meeting_id"], ["meeting.id"], name=op.f("fk_attendance_meeting_id_meeting")
+        ),
+        sa.PrimaryKeyConstraint("meeting_id", "participant", name=op.f("pk_attendance")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "candidate",
+        sa.Column("election_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("entered_at", UtcDateTime(), nullable=False),
+        sa.Column(
+            "status",
+            sa.Enum(
+                "",
+                "stands",
+                "withdrew",
+                "elected",
+                "asked",
+                "declined",
+                "followed",
+                name="candidatestatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("statement", sa.String(), nullable=False),
+        sa.Column("organization", sa.String(), nullable=False),
+        sa.Column("term", sa.Integer(), nullable=False),
+        sa.Column("option", sa.Integer(), nullable=False),
+        sa.Column("rank", sa.Integer(), nullable=False),
+        sa.Column("has_seat", sa.Boolean(), nullable=False),
+        sa.Column("term_ended", sa.Boolean(), nullable=False),
+        sa.Column("at_stake", sa.Boolean(), nullable=False),
+        sa.Column("nomination_seq", sa.Integer(), nullable=False),
+        sa.Column("offered_at", UtcDateTime(), nullable=True),
+        sa.Column("passed_over", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["election_id"], ["election.id"], name=op.f("fk_candidate_election_id_election")
+        ),
+        sa.PrimaryKeyConstraint("election_id", "participant", name=op.f("pk_candidate")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("candidate", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_candidate_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "decision",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("item_number", sa.String(), server_default="", nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "stands",
+                "challenged",
+                "answered",
+                "appealed",
+                "superseded",
+                "set-aside",
+                name="decisionstatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("outcome", sa.String(), nullable=False),
+        sa.Column("winners", sa.Text(), nullable=False),
+        sa.Column("adopted", sa.Boolean(), nullable=False),
+        sa.Column("declared_by", sa.Integer(), nullable=False),
+        sa.Column("decided_at", UtcDateTime(), nullable=False),
+        sa.Column("rationale_seq", sa.Integer(), nullable=False),
+        sa.Column("challenge_until", UtcDateTime(), nullable=True),
+        sa.Column("appeal_until", UtcDateTime(), nullable=True),
+        sa.Column("review_at", UtcDateTime(), nullable=True),
+        sa.Column("replaced_by_id", sa.Integer(), nullable=True),
+        sa.Column("follow_up_at", UtcDateTime(), nullable=True),
+        sa.Column("changed_seq", sa.Integer(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_decision_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_decision_poll_id_poll")),
+        sa.ForeignKeyConstraint(
+            ["replaced_by_id"], ["decision.id"], name=op.f("fk_decision_replaced_by_id_decision")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_decision")),
+        sa.UniqueConstraint(
+            "group_id", "number", "item_number", name=op.f("uq_decision_group_id_number_item_number")
+        ),
+        sa.UniqueConstraint("key", name=op.f("uq_decision_key")),
+        sa.UniqueConstraint("poll_id", name=op.f("uq_decision_poll_id")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("decision", schema=None) as batch_op:
+        batch_op.create_index("ix_decision_challenge", ["group_id", "challenge_until"], unique=False)
+        batch_op.create_index("ix_decision_changed", ["group_id", "changed_at"], unique=False)
+        batch_op.create_index("ix_decision_follow_up", ["group_id", "follow_up_at"], unique=False)
+        batch_op.create_index("ix_decision_group_state", ["group_id", "state"], unique=False)
+        batch_op.create_index(batch_op.f("ix_decision_replaced_by_id"), ["replaced_by_id"], unique=False)
+        batch_op.create_index("ix_decision_review", ["group_id", "review_at"], unique=False)
+
+    op.create_table(
+        "digest_issue",
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("digest_id", sa.Integer(), nullable=False),
+        sa.Column("period_start", UtcDateTime(), nullable=False),
+        sa.Column("period_end", UtcDateTime(), nullable=False),
+        sa.Column("results", sa.Text(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["digest_id"], ["digest_schedule.id"], name=op.f("fk_digest_issue_digest_id_digest_schedule")
+        ),
+        sa.PrimaryKeyConstraint("key", name=op.f("pk_digest_issue")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("digest_issue", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_digest_issue_digest_id"), ["digest_id"], unique=False)
+
+    op.create_table(
+        "interest_statement",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("poll_id", sa.Integer(), nullable=True),
+        sa.ForeignKeyConstraint(
+            ["group_id"], ["group.id"], name=op.f("fk_interest_statement_group_id_group")
+        ),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_interest_statement_poll_id_poll")),
+        sa.PrimaryKeyConstraint("group_id", "seq", name=op.f("pk_interest_statement")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("interest_statement", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_interest_statement_poll_id"), ["poll_id"], unique=False)
+
+    op.create_table(
+        "liaison_event",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("request_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("to_group_id", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("poll_key", sa.String(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=False),
+        sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["request_id"], ["liaison_request.id"], name=op.f("fk_liaison_event_request_id_liaison_request")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_liaison_event")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("liaison_event", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_liaison_event_request_id"), ["request_id"], unique=False)
+
+    op.create_table(
+        "liaison_side",
+        sa.Column("request_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("from_group_id", sa.Integer(), nullable=False),
+        sa.Column("received_at", UtcDateTime(), nullable=False),
+        sa.Column("is_from_subgroup", sa.Boolean(), nullable=False),
+        sa.Column("is_unsolicited", sa.Boolean(), nullable=False),
+        sa.Column("last_visible_event", sa.Integer(), nullable=False),
+        sa.Column("is_open", sa.Boolean(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_liaison_side_group_id_group")),
+        sa.ForeignKeyConstraint(
+            ["request_id"], ["liaison_request.id"], name=op.f("fk_liaison_side_request_id_liaison_request")
+        ),
+        sa.PrimaryKeyConstraint("request_id", "group_id", name=op.f("pk_liaison_side")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_liaison_side_group_id_number")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("liaison_side", schema=None) as batch_op:
+        batch_op.create_index("ix_liaison_side_open", ["group_id", "is_open", "changed_at"], unique=False)
+        batch_op.create_index(
+            "ix_liaison_side_sender", ["from_group_id", "group_id", "received_at"], unique=False
+        )
+
+    op.create_table(
+        "membership",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("normalized_name", sa.String(), nullable=False),
+        sa.Column("name_skeleton", sa.String(), server_default="", nullable=False),
+        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
+        sa.Column("stakeholder_changed_at", UtcDateTime(), nullable=True),
+        sa.Column(
+            "role",
+            sa.Enum(
+                "observer",
+                "member",
+                "facilitator",
+                "coordinator",
+                name="role",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("region", sa.String(), nullable=False),
+        sa.Column("affiliation", sa.String(), nullable=False),
+        sa.Column("pending", sa.Boolean(), nullable=False),
+        sa.Column("platform_role_id", sa.String(), server_default="", nullable=False),
+        sa.Column("deactivated_at", UtcDateTime(), nullable=True),
+        sa.Column("lost_role", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("started_by_email", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column(
+            "join_method",
+            sa.Enum(
+                "founder",
+                "added",
+                "invited",
+                "joined",
+                "let in",
+                "role",
+                "guest",
+                name="joinmethod",
+                native_enum=False,
+                length=None,
+            ),
+            server_default="added",
+            nullable=False,
+        ),
+        sa.Column(
+            "invitation",
+            sa.Enum(
+                "", "waiting", "sent", "reminded", name="invitationstatus", native_enum=False, length=None
+            ),
+            server_default="",
+            nullable=False,
+        ),
+        sa.Column("namesake_number", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("requested_role", sa.String(), nullable=False),
+        sa.Column("requested_stakeholder_id", sa.Integer(), nullable=True),
+        sa.Column("reviewed_at", UtcDateTime(), nullable=True),
+        sa.Column("can_vote", sa.Boolean(), nullable=False),
+        sa.Column("added_by", sa.Integer(), nullable=False),
+        sa.Column("joined_at", UtcDateTime(), nullable=False),
+        sa.Column("ended_at", UtcDateTime(), nullable=True),
+        sa.Column("removed", sa.Boolean(), nullable=False),
+        sa.Column(
+            "temporary_role",
+            sa.Enum(
+                "observer",
+                "member",
+                "facilitator",
+                "coordinator",
+                name="role",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=True,
+        ),
+        sa.Column("temporary_role_until", UtcDateTime(), nullable=True),
+        sa.Column("term_ends_at", UtcDateTime(), nullable=True),
+        sa.Column("term_count", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("mandate_poll_id", sa.Integer(), nullable=True),
+        sa.Column("mapped_role", sa.String(), server_default="", nullable=False),
+        sa.Column("held_since", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_membership_group_id_group")),
+        sa.ForeignKeyConstraint(
+            ["mandate_poll_id"], ["poll.id"], name=op.f("fk_membership_mandate_poll_id_poll")
+        ),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_membership_person_id_person")),
+        sa.ForeignKeyConstraint(
+            ["requested_stakeholder_id"],
+            ["stakeholder.id"],
+            name=op.f("fk_membership_requested_stakeholder_id_stakeholder"),
+        ),
+        sa.ForeignKeyConstraint(
+            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_membership_stakeholder_id_stakeholder")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_membership")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("membership", schema=None) as batch_op:
+        batch_op.create_index(
+            "ix_membership_current",
+            ["group_id", "person_id"],
+            unique=True,
+            sqlite_where=sa.text("ended_at IS NULL"),
+            postgresql_where=sa.text("ended_at IS NULL"),
+        )
+        batch_op.create_index(batch_op.f("ix_membership_group_id"), ["group_id"], unique=False)
+        batch_op.create_index("ix_membership_name_skeleton", ["group_id", "name_skeleton"], unique=False)
+        batch_op.create_index("ix_membership_number", ["group_id", "number"], unique=False)
+        batch_op.create_index("ix_membership_person", ["person_id", "group_id"], unique=False)
+
+    op.create_table(
+        "objection",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "open",
+                "answered",
+                "held",
+                "resolved",
+                "overruled",
+                "withdrawn",
+                "hidden",
+                name="objectionstatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("raised_by", sa.Integer(), nullable=False),
+        sa.Column("raised_at", UtcDateTime(), nullable=False),
+        sa.Column("stakeholder", sa.String(), nullable=False),
+        sa.Column("text_seq", sa.Integer(), nullable=False),
+        sa.Column("resolution", sa.String(), nullable=False),
+        sa.Column("responded_by", sa.Integer(), nullable=False),
+        sa.Column("response_seq", sa.Integer(), nullable=False),
+        sa.Column("ruled_by", sa.Integer(), nullable=False),
+        sa.Column("ruling_seq", sa.Integer(), nullable=False),
+        sa.Column("is_anonymous", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("opinion", sa.String(), server_default="", nullable=False),
+        sa.Column("list_post", sa.String(), server_default="", nullable=False),
+        sa.Column("unconfirmed", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("is_public_comment", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_objection_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_objection_poll_id_poll")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_objection")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_objection_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_objection_key")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("objection", schema=None) as batch_op:
+        batch_op.create_index(
+            "ix_objection_own",
+            ["poll_id", "raised_by", "kind"],
+            unique=True,
+            sqlite_where=sa.text("NOT unconfirmed"),
+            postgresql_where=sa.text("NOT unconfirmed"),
+        )
+        batch_op.create_index("ix_objection_poll_id", ["poll_id", "raised_by"], unique=False)
+        batch_op.create_index(
+            "ix_objection_public_comment", ["group_id", "is_public_comment", "state"], unique=False
+        )
+        batch_op.create_index("ix_objection_state", ["group_id", "kind", "state"], unique=False)
+
+    op.create_table(
+        "pending_outcome",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_pending_outcome_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_pending_outcome_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_pending_outcome")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("pending_outcome", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_pending_outcome_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "personal_value",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column("field", sa.String(), nullable=False),
+        sa.Column("salt", sa.String(), nullable=False),
+        sa.Column("value", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["group_id", "seq"],
+            ["audit_entry.group_id", "audit_entry.seq"],
+            name=op.f("fk_personal_value_group_id_seq_audit_entry"),
+        ),
+        sa.PrimaryKeyConstraint("group_id", "seq", "field", name=op.f("pk_personal_value")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "poll_change",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column(
+            "kind",
+            sa.Enum(
+                "amended",
+                "corrected",
+                "translated",
+                "extended",
+                "put off",
+                "renewed",
+                "withdrawn",
+                "reopened",
+                "undone",
+                "nobody",
+                "unsafe",
+                "charter",
+                "unanswered",
+                name="pollchangekind",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("actor", sa.Integer(), nullable=False),
+        sa.Column("edit", sa.String(), server_default="", nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_change_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_poll_change")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "poll_charter",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("charter_id", sa.Integer(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("applies", sa.Boolean(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["charter_id"], ["charter.id"], name=op.f("fk_poll_charter_charter_id_charter")
+        ),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_charter_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_charter")),
+        info={"is_ours": True},
+        sqlite_with_rowid=False,
+    )
+    op.create_table(
+        "poll_reassignment",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column("from_participant", sa.Integer(), nullable=False),
+        sa.Column("to_participant", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_reassignment_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_poll_reassignment")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "poll_recurrence",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("series_id", sa.Integer(), nullable=False),
+        sa.Column("rule", sa.String(), nullable=False),
+        sa.Column("timezone", sa.String(), nullable=False),
+        sa.Column("anchor", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_recurrence_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_recurrence")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("poll_recurrence", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_poll_recurrence_series_id"), ["series_id"], unique=False)
+
+    op.create_table(
+        "poll_secret",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("secret", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_secret_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_secret")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "poll_tie",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("options", sa.Text(), nullable=False),
+        sa.Column("rankings", sa.String(), nullable=False),
+        sa.Column("sources", sa.Text(), nullable=False),
+        sa.Column("previous_sources", sa.Text(), nullable=False),
+        sa.Column("numbers", sa.Text(), nullable=False),
+        sa.Column("drawn_order", sa.Text(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_tie_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_tie_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_tie")),
+        info={"is_ours": True},
+        sqlite_with_rowid=False,
+    )
+    with op.batch_alter_table("poll_tie", schema=None) as batch_op:
+        batch_op.create_index("ix_poll_tie_open", ["group_id", "drawn_order"], unique=False)
+
+    op.create_table(
+        "proposal_answer",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("question", sa.String(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_proposal_answer_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_proposal_answer")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "role_mapping",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("workspace", sa.String(), nullable=False),
+        sa.Column("platform_role_id", sa.String(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
+        sa.Column(
+            "role",
+            sa.Enum(
+                "observer",
+                "member",
+                "facilitator",
+                "coordinator",
+                name="role",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("holder_count", sa.Integer(), nullable=False),
+        sa.Column("counted_at", UtcDateTime(), nullable=False),
+        sa.Column("is_deleted", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_role_mapping_group_id_group")),
+        sa.ForeignKeyConstraint(
+            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_role_mapping_stakeholder_id_stakeholder")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_role_mapping")),
+        sa.UniqueConstraint(
+            "group_id", "platform_role_id", name=op.f("uq_role_mapping_group_id_platform_role_id")
+        ),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("role_mapping", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_role_mapping_workspace"), ["workspace"], unique=False)
+
+    op.create_table(
+        "rotation_opt_out",
+        sa.Column("rotation_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("is_opted_out", sa.Boolean(), nullable=False),
+        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["rotation_id"], ["rotation.id"], name=op.f("fk_rotation_opt_out_rotation_id_rotation")
+        ),
+        sa.PrimaryKeyConstraint("rotation_id", "participant", name=op.f("pk_rotation_opt_out")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "secret_ballot",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("tag", sa.String(), nullable=False),
+        sa.Column("choice", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_secret_ballot_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "tag", name=op.f("pk_secret_ballot")),
+        info={"is_ours": True},
+        sqlite_with_rowid=False,
+    )
+    op.create_table(
+        "sent_decision",
+        sa.Column("webhook_key", sa.String(), nullable=False),
+        sa.Column("decision", sa.String(), nullable=False),
+        sa.Column("digest", sa.String(), nullable=False),
+        sa.Column("is_done", sa.Boolean(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["webhook_key"], ["webhook.key"], name=op.f("fk_sent_decision_webhook_key_webhook")
+        ),
+        sa.PrimaryKeyConstraint("webhook_key", "decision", name=op.f("pk_sent_decision")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "signature",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("organization", sa.String(), nullable=False),
+        sa.Column("normalized_organization", sa.String(), nullable=False),
+        sa.Column("digest", sa.String(), nullable=False),
+        sa.Column("changed_seq", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("signed_at", UtcDateTime(), nullable=False),
+        sa.Column("confirmed_by", sa.Integer(), nullable=False),
+        sa.Column("domain", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_signature_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_signature_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "participant", name=op.f("pk_signature")),
+        info={"is_ours": True},
+    )
+    with op.batch_alter_table("signature", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_signature_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "speech",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("meeting_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("agenda_position", sa.Integer(), nullable=False),
+        sa.Column("is_next", sa.Boolean(), nullable=False),
+        sa.Column("speaking_order", sa.Integer(), nullable=False),
+        sa.Column("is_point_of_order", sa.Boolean(), nullable=False),
+        sa.Column("subject", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(["meeting_id"], ["meeting.id"], name=op.f("fk_speech_meeting_id_meeting")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_speech")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("speech", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_speech_meeting_id"), ["meeting_id"], unique=False)
+
+    op.create_table(
+        "turn",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("rotation_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("starts_at", UtcDateTime(), nullable=False),
+        sa.Column("ends_at", UtcDateTime(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "planned",
+                "given",
+                "running",
+                "over",
+                "skipped",
+                "cancelled",
+                name="turnstatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("backup_number", sa.Integer(), nullable=False),
+        sa.Column("sequence", sa.Integer(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.Column("swap_by", sa.Integer(), nullable=False),
+        sa.Column("swap_with", sa.Integer(), nullable=False),
+        sa.Column("swap_turn_id", sa.Integer(), nullable=True),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_turn_group_id_group")),
+        sa.ForeignKeyConstraint(["rotation_id"], ["rotation.id"], name=op.f("fk_turn_rotation_id_rotation")),
+        sa.ForeignKeyConstraint(["swap_turn_id"], ["turn.id"], name=op.f("fk_turn_swap_turn_id_turn")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_turn")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_turn_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_turn_key")),
+        sa.UniqueConstraint("rotation_id", "starts_at", name=op.f("uq_turn_rotation_id_starts_at")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("turn", schema=None) as batch_op:
+        batch_op.create_index("ix_turn_group_end", ["group_id", "ends_at"], unique=False)
+        batch_op.create_index("ix_turn_group_state", ["group_id", "state"], unique=False)
+        batch_op.create_index(batch_op.f("ix_turn_swap_turn_id"), ["swap_turn_id"], unique=False)
+
+    op.create_table(
+        "absence",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("membership_id", sa.Integer(), nullable=False),
+        sa.Column("starts_at", UtcDateTime(), nullable=False),
+        sa.Column("ends_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["membership_id"], ["membership.id"], name=op.f("fk_absence_membership_id_membership")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_absence")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("absence", schema=None) as batch_op:
+        batch_op.create_index("ix_absence_end", ["membership_id", "ends_at"], unique=False)
+
+    op.create_table(
+        "alternate",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("membership_id", sa.Integer(), nullable=False),
+        sa.Column("alternate_id", sa.Integer(), nullable=False),
+        sa.Column("requested_at", UtcDateTime(), nullable=False),
+        sa.Column("accepted_at", UtcDateTime(), nullable=True),
+        sa.Column("ended_at", UtcDateTime(), nullable=True),
+        sa.ForeignKeyConstraint(
+            ["alternate_id"], ["membership.id"], name=op.f("fk_alternate_alternate_id_membership")
+        ),
+        sa.ForeignKeyConstraint(
+            ["membership_id"], ["membership.id"], name=op.f("fk_alternate_membership_id_membership")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_alternate")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("alternate", schema=None) as batch_op:
+        batch_op.create_index(
+            "ix_alternate_accepted",
+            ["alternate_id"],
+            unique=True,
+            sqlite_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
+            postgresql_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
+        )
+        batch_op.create_index(batch_op.f("ix_alternate_alternate_id"), ["alternate_id"], unique=False)
+        batch_op.create_index(
+            "ix_alternate_member",
+            ["membership_id"],
+            unique=True,
+            sqlite_where=sa.text("ended_at IS NULL"),
+            postgresql_where=sa.text("ended_at IS NULL"),
+        )
+
+    op.create_table(
+        "appeal_case",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("decision_id", sa.Integer(), nullable=False),
+        sa.Column("level", sa.Integer(), nullable=False),
+        sa.Column("body", sa.String(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "gathering",
+                "open",
+                "kept",
+                "changed",
+                "lapsed",
+                "confirmed",
+                "set-aside",
+                name="appealstatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("raised_by", sa.Integer(), nullable=False),
+        sa.Column("reason_seq", sa.Integer(), nullable=False),
+        sa.Column("required_supporters", sa.Integer(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=True),
+        sa.Column("responded_by", sa.Integer(), nullable=False),
+        sa.Column("response_seq", sa.Integer(), nullable=False),
+        sa.Column("settled", sa.Boolean(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["decision_id"], ["decision.id"], name=op.f("fk_appeal_case_decision_id_decision")
+        ),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_appeal_case_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_appeal_case")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("appeal_case", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_appeal_case_decision_id"), ["decision_id"], unique=False)
+
+    op.create_table(
+        "ballot",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("membership_id", sa.Integer(), nullable=False),
+        sa.Column("digest", sa.String(), nullable=False),
+        sa.Column("choice", sa.String(), nullable=False),
+        sa.Column("choice_salt", sa.String(), nullable=False),
+        sa.Column("reason", sa.String(), nullable=False),
+        sa.Column("reason_salt", sa.String(), nullable=False),
+        sa.Column("entered_by", sa.Integer(), nullable=False),
+        sa.Column("changed_seq", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("unfinished", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.Column("is_inherited", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["membership_id"], ["membership.id"], name=op.f("fk_ballot_membership_id_membership")
+        ),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_ballot_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "membership_id", name=op.f("pk_ballot")),
+        info={"is_ours": True},
+        sqlite_with_rowid=False,
+    )
+    op.create_table(
+        "disqualification",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("membership_id", sa.Integer(), nullable=False),
+        sa.Column(
+            "role",
+            sa.Enum(
+                "observer",
+                "member",
+                "facilitator",
+                "coordinator",
+                name="role",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("ends_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["membership_id"], ["membership.id"], name=op.f("fk_disqualification_membership_id_membership")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_disqualification")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("disqualification", schema=None) as batch_op:
+        batch_op.create_index(
+            batch_op.f("ix_disqualification_membership_id"), ["membership_id"], unique=False
+        )
+
+    op.create_table(
+        "minority_view",
+        sa.Column("decision_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["decision_id"], ["decision.id"], name=op.f("fk_minority_view_decision_id_decision")
+        ),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_minority_view_group_id_group")),
+        sa.PrimaryKeyConstraint("decision_id", "participant", name=op.f("pk_minority_view")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "objection_supporter",
+        sa.Column("objection_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("is_withdrawn", sa.Boolean(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["objection_id"], ["objection.id"], name=op.f("fk_objection_supporter_objection_id_objection")
+        ),
+        sa.PrimaryKeyConstraint("objection_id", "participant", name=op.f("pk_objection_supporter")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "roll_entry",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("membership_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("stakeholder", sa.String(), nullable=False),
+        sa.Column("role", sa.String(), nullable=False),
+        sa.Column("region", sa.String(), nullable=False),
+        sa.Column("affiliation", sa.String(), nullable=False),
+        sa.Column("available", sa.Boolean(), nullable=False),
+        sa.Column(
+            "exclusion",
+            sa.Enum(
+                "", "recused", "away", "gone", "left", name="exclusionreason", native_enum=False, length=None
+            ),
+            server_default="",
+            nullable=False,
+        ),
+        sa.Column("exclusion_seq", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("alternate_for", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("roles", sa.Text(), server_default="[]", nullable=False),
+        sa.ForeignKeyConstraint(
+            ["membership_id"], ["membership.id"], name=op.f("fk_roll_entry_membership_id_membership")
+        ),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_roll_entry_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "membership_id", name=op.f("pk_roll_entry")),
+        info={"is_ours": True},
+        sqlite_with_rowid=False,
+    )
+    op.create_table(
+        "turn_assignment",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("turn_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("stakeholder_id", sa.Integer(), nullable=False),
+        sa.Column("region", sa.String(), nullable=False),
+        sa.Column(
+            "state",
+            sa.Enum(
+                "asked",
+                "confirmed",
+                "away",
+                "declined",
+                "refused",
+                "swapped",
+                "taken",
+                "overridden",
+                "gone",
+                name="assigneestatus",
+                native_enum=False,
+                length=None,
+            ),
+            nullable=False,
+        ),
+        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["turn_id"], ["turn.id"], name=op.f("fk_turn_assignment_turn_id_turn")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_turn_assignment")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("turn_assignment", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_turn_assignment_turn_id"), ["turn_id"], unique=False)
+
+    op.create_table(
+        "voter_history",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("membership_id", sa.Integer(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.Column("had_vote", sa.Boolean(), nullable=False),
+        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
+        sa.Column("affiliation", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["membership_id"], ["membership.id"], name=op.f("fk_voter_history_membership_id_membership")
+        ),
+        sa.ForeignKeyConstraint(
+            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_voter_history_stakeholder_id_stakeholder")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_voter_history")),
+        info={"is_ours": True},
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("voter_history", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_voter_history_membership_id"), ["membership_id"], unique=False)
+
+    op.create_table(
+        "appeal_supporter",
+        sa.Column("case_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["case_id"], ["appeal_case.id"], name=op.f("fk_appeal_supporter_case_id_appeal_case")
+        ),
+        sa.PrimaryKeyConstraint("case_id", "participant", name=op.f("pk_appeal_supporter")),
+        info={"is_ours": True},
+    )
+    op.create_table(
+        "secret_voter",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("membership_id", sa.Integer(), nullable=False),
+        sa.Column("is_final", sa.Boolean(), server_default=sa.text("0"), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["poll_id", "membership_id"],
+            ["roll_entry.poll_id", "roll_entry.membership_id"],
+            name=op.f("fk_secret_voter_poll_id_membership_id_roll_entry"),
+        ),
+        sa.PrimaryKeyConstraint("poll_id", "membership_id", name=op.f("pk_secret_voter")),
+        info={"is_ours": True},
+        sqlite_with_rowid=False,
+    )
+
+    if op.get_bind().dialect.name == "postgresql":
+        # The secrets of open polls must not reach the write-ahead log.
+        op.execute("ALTER TABLE poll_secret SET UNLOGGED")
