@@ -260,7 +260,7 @@ class SelectOption:
 
 @frozen
 class Select:
-    """A select menu that runs a command. The user picks the one missing argument, `param`.
+    """A select menu that runs a command. The user picks the one missing argument, `param_name`.
 
     As with `Button`, values identify entities by key. Several picked options are joined with `|`, like a
     typed list.
@@ -275,7 +275,7 @@ class Select:
     selected: str = ""
     """The value of the option that the message shows.
 
-    The row of buttons below the menu then acts on the selection: each has this value for `param`. A chat
+    The row of buttons below the menu then acts on the selection: each has this value for `param_name`. A chat
     redraws the message after each pick, while a web page submits the pick and the button together.
     """
 

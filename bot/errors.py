@@ -77,8 +77,8 @@ class MembershipRequiredError(CommandError):
     Args:
         text: Why membership is needed.
         *buttons: Ways to continue.
-        until: Keeps the saved command until this time, if that is later than a draft's usual expiry.
-        is_secret: Whether the command has a secret argument, which must not be stored.
+        keep_command_until: Keeps the saved command until this time, if that is later than a draft's usual expiry.
+        has_secret_argument: Whether the command has a secret argument, which must not be stored.
         hidden_values: Values of hidden parameters to save with the command.
     """
 
@@ -233,7 +233,7 @@ class GatewayError(Exception):
         retry_after: Seconds to wait, if the platform specified them.
         permanent: Whether retrying cannot help, for example because the channel was deleted.
         failure: The reason, if it is known.
-        is_isolated: Whether `retry_after` applies only to this message, and not to others in its channel.
+        delays_only_this_message: Whether `retry_after` applies only to this message, and not to others in its channel.
         is_outage: Whether the platform accepts nothing at present, whatever the message.
     """
 

@@ -72,7 +72,7 @@ def _parse_line(value: object) -> str:
 
 def _parse_token(value: object) -> str:
     if re.search(r"\s", text := _parse_line(value)):
-        raise ValueError("a token has no blanks: copy it again, whole and alone")
+        raise ValueError("a token cannot contain spaces: copy it again")
     return text
 
 
@@ -134,7 +134,7 @@ def _parse_proxy(value: object) -> str:
         return str(ip_network(_parse_line(value), strict=False)).removesuffix("/32").removesuffix("/128")
     except ValueError:
         raise ValueError(
-            "write the IP address from which the proxy asks us, as in 10.0.0.5, or its network, as in 172.16.0.0/12"
+            "write the IP address from which the proxy connects, as in 10.0.0.5, or its network, as in 172.16.0.0/12"
         ) from None
 
 
@@ -311,7 +311,7 @@ class Settings(BaseSettings):
 _EMAIL_REQUIREMENTS = {
     "CONVENOR_MAIL_FROM": "nobody can join or vote by e-mail",
     "CONVENOR_SECRET_KEY": "nobody can join or vote by e-mail",
-    "CONVENOR_WEB_URL": "no invitation leaves",
+    "CONVENOR_WEB_URL": "no invitations are sent",
 }
 """The variables that an SMTP server needs, each with the consequence of omitting it."""
 _PLATFORM_VARIABLES = {
@@ -418,7 +418,7 @@ def _read_toml_file(file: Path) -> tuple[dict[str, Any], list[str]]:
                 if suggestion
                 else f"The settings are: {', '.join(FIELDS_BY_VARIABLE)}."
             )
-            errors.append(f"{key} in {file.name} is no setting of ours. {hint}")
+            errors.append(f"{key} in {file.name} is not a known setting. {hint}")
     return values, errors
 
 
@@ -437,4 +437,4 @@ def _find_typos(variables: Mapping[str, str | None], source: str) -> Iterator[st
         if name.upper() not in FIELDS_BY_VARIABLE and (
             matches := get_close_matches(name.upper(), FIELDS_BY_VARIABLE, 1, _TYPO_SIMILARITY)
         ):
-            yield f"{name} in {source} is no setting of ours. Did you mean {matches[0]}?"
+            yield f"{name} in {source} is not a known setting. Did you mean {matches[0]}?"

@@ -134,7 +134,7 @@ class ActionItemCount(NamedTuple):
 
 
 ACTION_ITEM, ASSIGNEE = get_table(ActionItem), get_table(ActionAssignee)
-IS_SUSPENDED = ACTION_ITEM.c.suspended_by != ""
+IS_SUSPENDED = ACTION_ITEM.c.suspending_decision_key != ""
 
 
 def _name_or_dash(name: sa.ColumnElement[str]) -> sa.ColumnElement[str]:
@@ -155,8 +155,8 @@ _ASSIGNEE_NAMES = (
 ACTION_ITEM_VIEWS = sa.select(
     ACTION_ITEM,
     sa.func.coalesce(_ASSIGNEE_NAMES.scalar_subquery(), "—").label("assignee_names"),
-    _name_or_dash(name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.created_by)).label("creator_name"),
-    _name_or_dash(name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.assigned_by)).label("assigner_name"),
+    _name_or_dash(name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.creator_number)).label("creator_name"),
+    _name_or_dash(name_column(ACTION_ITEM.c.group_id, ACTION_ITEM.c.assigner_number)).label("assigner_name"),
     GROUP.c.timezone,
 ).join(GROUP, GROUP.c.id == ACTION_ITEM.c.group_id)
 _BY_DUE_DATE = (ACTION_ITEM.c.due_at.is_(None), ACTION_ITEM.c.due_at, ACTION_ITEM.c.id)
@@ -202,7 +202,7 @@ def get_past_state(
     action: ActionItemView, events: Iterable[ActionItemEvent], as_of: datetime
 ) -> ActionItemView:
     """Return an action item with its state and due date at a past time, so that old reports do not change."""
-    values: dict[str, Any] = {"state": ActionItemStatus.OPEN, "ended_at": None, "suspended_by": ""}
+    values: dict[str, Any] = {"state": ActionItemStatus.OPEN, "ended_at": None, "suspending_decision_key": ""}
     for event in sorted(candidate for candidate in events if candidate.number == action.number):
         if event.created_at > as_of and event.is_reschedule:
             before = json.loads(event.body)["facts"].get("from")
@@ -260,7 +260,10 @@ def list_action_items(
     label: str = "",
     since: datetime | None = None,
 ) -> list[ActionItemView]:
-    """List action items by due date, optionally filtered by assignee, normalized label or creation time."""
+    """List a page of a group's action items in a state, by due date.
+
+    They can be filtered by assignee, normalized label or creation time.
+    """
     query = _LISTED
     if participant:
         query = query.where(col(ActionItem.assignees).any(col(ActionAssignee.participant) == participant))
@@ -280,7 +283,7 @@ def list_for_poll(session: Session, group_id: int, poll_short_id: str, limit: in
 
 
 def list_created_by(session: Session, group_id: int, state: str, participant: int) -> list[ActionItemView]:
-    """List the action items that a participant added, oldest first."""
+    """List the action items in a state that a participant added, oldest first."""
     query = _select_in_state(group_id, state).where(col(ActionItem.created_by) == participant)
     return _list_views(session, query.order_by(col(ActionItem.id)))
 
@@ -299,7 +302,7 @@ def count_assigned_to_others(session: Session, group_id: int, participant: int, 
 def list_overdue(
     session: Session, group_id: int, state: str, due_by: datetime, limit: int
 ) -> list[ActionItemView]:
-    """List the action items that were due by a given time, earliest first."""
+    """List a group's action items in a state that were due by a given time, earliest first, except suspended ones."""
     query = _select_in_state(group_id, state).where(col(ActionItem.due_at) <= due_by, ~IS_SUSPENDED)
     return _list_views(session, query.order_by(*_BY_DUE_DATE).limit(limit))
 
@@ -320,12 +323,12 @@ def _select_assigned() -> sa.Select[*tuple[Any, ...]]:
         ABSENCE.c.ends_at > since,
     )
     is_new = ((ACTION_ITEM.c.assigned_at > since) | was_away) & (
-        ACTION_ITEM.c.assigned_by != MEMBERSHIP.c.number
+        ACTION_ITEM.c.assigner_number != MEMBERSHIP.c.number
     )
     assigner = MEMBERSHIP.alias()
     assigner_is_member = sa.exists().where(
         assigner.c.group_id == ACTION_ITEM.c.group_id,
-        assigner.c.number == ACTION_ITEM.c.assigned_by,
+        assigner.c.number == ACTION_ITEM.c.assigner_number,
         assigner.c.ended_at.is_(None),
     )
     # Without this subquery, the database would look up the names for every open action item before filtering.
@@ -370,10 +373,11 @@ def list_for_person(
     limit: int,
     include_all: bool,
 ) -> list[AssignedActionItem]:
-    """List a person's action items in all their groups, by due date.
+    """List the action items in a state that are assigned to a person in any group, by due date.
 
-    Unless `include_all` is set, only those are listed that are due by `until` or are new. An item is new if someone
-    else assigned it after `since`, or during an absence that ended after `since`.
+    Suspended ones are left out. Unless `include_all` is set, only those are listed that are due by `until`
+    or are new. An item is new if someone else assigned it after `since`, or during an absence that ended
+    after `since`.
     """
     query = _ASSIGNED if include_all else _ASSIGNED_DUE_OR_NEW
     params = {"person_id": person_id, "state": state, "until": until, "since": since, "limit": limit}
@@ -440,7 +444,7 @@ def count_by_stakeholder(
 
 
 def edit_action_item(session: Session, action: ActionItemView, now: datetime) -> ActionItem:
-    """Return the row behind a view, marked as changed for calendars. The view stays as it was."""
+    """Return the row behind a view, after advancing its calendar revision. The view stays as it was."""
     row = session.get_one(ActionItem, action.id)
     row.changed_at = now
     row.sequence += 1
@@ -450,7 +454,7 @@ def edit_action_item(session: Session, action: ActionItemView, now: datetime) ->
 def set_assignees(
     session: Session, action: ActionItemView, assignees: Iterable[int], assigned_by: int, now: datetime
 ) -> ActionItemView:
-    """Replace the assignees of an action item."""
+    """Replace the assignees of an action item, record who assigned it, and return the updated view."""
     row = edit_action_item(session, action, now)
     row.assignees = [ActionAssignee(participant=number) for number in assignees]
     row.assigned_by, row.assigned_at = assigned_by, now
@@ -471,7 +475,9 @@ def suspend_for_poll(session: Session, group_id: int, poll_short_id: str, decisi
         col(ActionItem.poll_short_id) == poll_short_id,
         col(ActionItem.ended_at).is_(None),
     )
-    return session.exec(update(ActionItem).where(*following).values(suspended_by=decision_key)).rowcount
+    return session.exec(
+        update(ActionItem).where(*following).values(suspending_decision_key=decision_key)
+    ).rowcount
 
 
 def resume_action_item(session: Session, action: ActionItemView) -> ActionItemView:
@@ -483,7 +489,7 @@ def resume_action_item(session: Session, action: ActionItemView) -> ActionItemVi
 
 def list_suspended(session: Session, group_id: int, decision_key: str) -> list[ActionItemView]:
     """List the open action items that were suspended with a decision."""
-    suspended = ACTION_ITEM.c.group_id == group_id, ACTION_ITEM.c.suspended_by == decision_key
+    suspended = ACTION_ITEM.c.group_id == group_id, ACTION_ITEM.c.suspending_decision_key == decision_key
     query = ACTION_ITEM_VIEWS.where(*suspended, *_AWAITS_REVIEW).order_by(ACTION_ITEM.c.number)
     return _list_views(session, query)
 
@@ -491,8 +497,12 @@ def list_suspended(session: Session, group_id: int, decision_key: str) -> list[A
 def list_decisions_to_review(session: Session, person_id: int, limit: int) -> list[str]:
     """List the keys of decisions with suspended action items, in the groups that a person facilitates."""
     own = sa.select(MEMBERSHIP.c.group_id).where(MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR)
-    query = sa.select(ACTION_ITEM.c.suspended_by).where(ACTION_ITEM.c.group_id.in_(own), *_AWAITS_REVIEW)
+    query = sa.select(ACTION_ITEM.c.suspending_decision_key).where(
+        ACTION_ITEM.c.group_id.in_(own), *_AWAITS_REVIEW
+    )
     statement = (
-        query.group_by(ACTION_ITEM.c.suspended_by).order_by(sa.func.min(ACTION_ITEM.c.id)).limit(limit)
+        query.group_by(ACTION_ITEM.c.suspending_decision_key)
+        .order_by(sa.func.min(ACTION_ITEM.c.id))
+        .limit(limit)
     )
     return list(session.scalars(statement))

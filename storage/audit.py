@@ -23,13 +23,13 @@ class AuditEntry(Model, table=True):
     """An audit entry. Only `append_entry` writes one, and it must never be changed.
 
     `body` is its canonical form, and `hash` covers the body and the previous entry
-    (bot/models/audit_chain.py). `actor` is a participant number, or None for the system.
+    (bot/models/audit_chain.py). `actor_number` is a participant number, or None for the system.
     """
 
     __tablename__ = "audit_entry"
     __table_args__ = (
         sa.Index("ix_audit_entry_group_subject", "group_id", "subject"),
-        sa.Index("ix_audit_entry_actor", "group_id", "actor", "created_at"),
+        sa.Index("ix_audit_entry_actor", "group_id", "actor_number", "created_at"),
     )
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
@@ -160,7 +160,7 @@ def append_entry(
             "group_id": group_id,
             "seq": seq,
             "created_at": now,
-            "actor": actor,
+            "actor_number": actor,
             "kind": kind,
             "subject": subject,
             "body": text,
@@ -318,7 +318,7 @@ def iter_entries(session: Session, group_id: int, after: int = 0) -> Iterator[Au
 def list_latest(
     session: Session, group_id: int, short_id: str = "", before: int = 2**31 - 1, limit: int = 10
 ) -> list[AuditEntry]:
-    """List the entries whose number is below `before`, newest first. `short_id` limits them to one short id."""
+    """List a group's entries whose number is below `before`, newest first, optionally only those about `short_id`."""
     query = select(AuditEntry).where(AuditEntry.group_id == group_id, AuditEntry.seq < before)
     if short_id:
         query = query.where(AuditEntry.subject == short_id)

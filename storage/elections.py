@@ -208,13 +208,19 @@ def edit_candidate(session: Session, candidate: Candidate) -> CandidateRow:
 
 
 def clear_held_seats(session: Session, group_id: int, number: int) -> None:
-    """Stop treating a participant's elected seats as vacant, because they have a successor or a new term."""
+    """Clear `has_seat` in all of a participant's elections, so that those seats cannot fall vacant.
+
+    Call it when they have a successor or a new term.
+    """
     theirs = col(CandidateRow.group_id) == group_id, col(CandidateRow.participant) == number
     session.exec(sa.update(CandidateRow).where(*theirs).values(has_seat=False))
 
 
 def forfeit_vacancies(session: Session, group_id: int, number: int, role: str) -> None:
-    """Stop offering vacant seats of an office to a runner-up who has since been voted out of it."""
+    """Mark a runner-up as declined in all elections to a role, so that they are offered no vacant seat.
+
+    Call it when they have been voted out of that office.
+    """
     query = (
         select(CandidateRow)
         .join(Election)

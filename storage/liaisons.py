@@ -197,7 +197,7 @@ _IS_PUBLIC = _SENDER.c.public_from.is_not(None) & (_SENDER.c.public_from <= LIAI
 _REQUESTS = (
     sa.select(LIAISON_REQUEST, *LIAISON_SIDE.c[1:], _IS_PUBLIC.label("is_public"), _SENDER.c.timezone)
     .join_from(LIAISON_SIDE, LIAISON_REQUEST, LIAISON_REQUEST.c.id == LIAISON_SIDE.c.request_id)
-    .join(_SENDER, _SENDER.c.id == LIAISON_REQUEST.c.sender_id)
+    .join(_SENDER, _SENDER.c.id == LIAISON_REQUEST.c.sender_group_id)
 )
 INBOX_QUERY = select_in_own_groups(LIAISON_SIDE)
 """The inbox query for requests in the person's groups."""
@@ -220,7 +220,7 @@ def find_by_number(session: Session, group_id: int, number: int) -> LiaisonReque
 def find_as_sender(session: Session, key: str) -> LiaisonRequest | None:
     """Return the request with this key as its sender sees it, or None."""
     query = _REQUESTS.where(
-        LIAISON_SIDE.c.group_id == LIAISON_REQUEST.c.sender_id, LIAISON_REQUEST.c.key == key
+        LIAISON_SIDE.c.group_id == LIAISON_REQUEST.c.sender_group_id, LIAISON_REQUEST.c.key == key
     )
     row = session.exec(query).first()
     return LiaisonRequest.model_validate(row) if row else None
@@ -266,7 +266,7 @@ def list_requests(
 def list_sent_since(session: Session, group_id: int, changed_after: datetime) -> list[LiaisonRequest]:
     """List the requests that a group has sent and that changed after a given time."""
     either = LIAISON_SIDE.c.is_open.in_([True, False])  # Lets the database use `ix_liaison_side_open`.
-    own = LIAISON_SIDE.c.group_id == group_id, LIAISON_REQUEST.c.sender_id == group_id
+    own = LIAISON_SIDE.c.group_id == group_id, LIAISON_REQUEST.c.sender_group_id == group_id
     query = _REQUESTS.where(*own, either, LIAISON_SIDE.c.changed_at > changed_after).order_by(
         LIAISON_SIDE.c.number
     )
@@ -278,7 +278,7 @@ def list_for_person(
 ) -> list[OwnLiaisonRequest]:
     """List the open or closed requests in all of a person's groups, by due date."""
     has_claimed = (LIAISON_REQUEST.c.assigned_group_id == MEMBERSHIP.c.group_id) & (
-        LIAISON_REQUEST.c.claimed_by == MEMBERSHIP.c.number
+        LIAISON_REQUEST.c.claimant_number == MEMBERSHIP.c.number
     )
     is_responsible = sa.func.coalesce(IS_FACILITATOR | has_claimed, sa.false(), type_=sa.Boolean)
     query = _REQUESTS.add_columns(is_responsible.label("is_responsible"))
@@ -293,7 +293,12 @@ def list_for_person(
 
 _IS_GROUP_CLOSED = GROUP.c.status == GroupStatus.CLOSED
 _SIDES = (
-    sa.select(LIAISON_SIDE, GROUP.c.name, GROUP.c.public_from, _IS_GROUP_CLOSED.label("is_closed"))
+    sa.select(
+        LIAISON_SIDE,
+        GROUP.c.name.label("group_name"),
+        GROUP.c.public_from,
+        _IS_GROUP_CLOSED.label("is_group_closed"),
+    )
     .join(GROUP, GROUP.c.id == LIAISON_SIDE.c.group_id)
     .where(LIAISON_SIDE.c.request_id == sa.bindparam("request_id"))
     .order_by(LIAISON_SIDE.c.group_id)

@@ -21,12 +21,12 @@ def add_clock_skew_tracing(trace: TraceConfig, clock: Clock) -> TraceConfig:
     async def on_request_start(
         session: ClientSession, context: SimpleNamespace, params: TraceRequestStartParams
     ) -> None:
-        context.asked_at = clock.now()
+        context.started_at = clock.now()
 
     async def on_request_end(
         session: ClientSession, context: SimpleNamespace, params: TraceRequestEndParams
     ) -> None:
-        if clock.now() - context.asked_at < _MAX_RESPONSE_TIME:
+        if clock.now() - context.started_at < _MAX_RESPONSE_TIME:
             with suppress(ValueError):
                 clock.observe_time(parsedate_to_datetime(params.response.headers.get("Date", "")))
 

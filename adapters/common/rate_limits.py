@@ -109,7 +109,8 @@ class EmailThrottle:
     async def send(self, network: str, delay: timedelta, send_email: SendEmail) -> None:
         """Queue an email to be sent after a delay.
 
-        The first caller for a network sends until its queue is empty. Other callers return at once.
+        The first caller for a network sends until its queue is empty. Other callers return at once. Beyond
+        `MAX_QUEUED_EMAILS`, the newest email in the longest queue is dropped.
         """
         is_first = network not in self._queues
         queue = self._queues.setdefault(network, deque())

@@ -53,7 +53,7 @@ class RecordingGateway:
         return self._sequence
 
     def pop_changes(self) -> list[RecordedMessage]:
-        """Return all posts and edits since the previous call."""
+        """Return all posts and edits since the previous call, and clear the list."""
         changes, self._changes = self._changes, []
         return changes
 

@@ -1,6 +1,6 @@
 """A console session, in which one terminal acts for several users.
 
-The input consists of commands, button numbers and the console's own commands (`CONSOLE_COMMANDS`). The
+The input consists of commands, button numbers and the console's own commands (such as `/as`). The
 bot's posts are shown as they arrive.
 """
 

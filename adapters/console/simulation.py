@@ -238,9 +238,10 @@ class Simulation:
         return self._make_result(None, line, response if failed else None)
 
     async def set_role(self, name: str, line: str, role: str, *, has_role: bool) -> StepResult:
-        """Grant or remove a workspace role.
+        """Grant or remove a workspace role, and report the new role counts to the engine.
 
-        As on Discord, the engine learns that a user has gained a role only at their next interaction.
+        As on Discord, the engine learns that a user has gained a role only at their next interaction. A
+        lost role is reported at once.
         """
         self._remember_names(name)
         holders = self.users.roles.setdefault(role, set())

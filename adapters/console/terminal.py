@@ -22,7 +22,7 @@ class LineStyle(Enum):
 
 @frozen
 class CompletionCandidate:
-    """A completion, whose `text` replaces the last `length` characters of the line."""
+    """A completion, whose `text` replaces the last `replaced_length` characters of the line."""
 
     text: str
     length: int

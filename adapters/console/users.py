@@ -95,7 +95,7 @@ class ConsoleUsers:
         """Build the request for a form submission."""
         text = " ".join(arguments.values())
         return self._make_request(
-            name, channel, RequestSource.FORM, text, path=form.path, arguments=arguments, draft=form.draft
+            name, channel, RequestSource.FORM, text, path=form.path, arguments=arguments, draft_key=form.draft
         )
 
     def make_completion_request(

@@ -60,7 +60,8 @@ def render_direct_message(
 ) -> list[DirectMessagePage]:
     """Render a direct message, split into pages where it exceeds Discord's limits for text or buttons.
 
-    The result is padded to `min_pages` with placeholder pages, and truncated to `max_pages`.
+    The result is padded to `min_pages` with placeholder pages, and truncated to `max_pages`. A page without
+    buttons gets one that opens the inbox.
     """
     markup = DiscordMarkup(command_mentions)
     parts = list(render_parts(_number_items(content.blocks), content.locale, markup))

@@ -112,7 +112,11 @@ class DiscordDirectory:
                 counts = await (await _get_guild(client, guild_id)).role_member_counts() if roles else {}
                 member_counts = {str(role.id): count for role, count in counts.items()}
         except _LOOKUP_ERRORS as error:
-            log.warning("roles not counted: %s", type(error).__name__, extra={"action": "roles_unknown"})
+            log.warning(
+                "role members could not be counted: %s",
+                type(error).__name__,
+                extra={"action": "roles_unknown"},
+            )
             member_counts = {}
         counted = {
             word: replace(role, member_count=member_counts.get(role.platform_role_id, 0))
@@ -153,7 +157,9 @@ class DiscordDirectory:
                     params = {"query": name.removeprefix("@"), "limit": 10}
                     results: Any = await internals.send_request(client, route, params=params)
             except _LOOKUP_ERRORS as error:
-                log.warning("a name not found: %s", type(error).__name__, extra={"action": "names_unknown"})
+                log.warning(
+                    "member search failed: %s", type(error).__name__, extra={"action": "names_unknown"}
+                )
                 break
             members = [member for member in results if not member["user"].get("bot")]
             if len(members) == 1:
@@ -176,7 +182,7 @@ class DiscordDirectory:
             async with asyncio.timeout(LOOKUP_TIMEOUT_SECONDS):
                 await asyncio.gather(*(self._fetch_name(client, key, guild_id) for key in uncached))
         except TimeoutError:
-            log.warning("names not known in time", extra={"action": "names_unknown"})
+            log.warning("name lookup timed out", extra={"action": "names_unknown"})
 
     async def _fetch_name(self, client: discord.Client, key: MentionKey, guild_id: str) -> None:
         """Fetch and cache one name. Errors are logged, so that concurrent lookups are not lost."""
@@ -199,7 +205,7 @@ class DiscordDirectory:
                     user = await client.fetch_user(int(entity_id))
                     entry = _DirectoryEntry(sanitize_text(user.display_name), user.bot)
         except _LOOKUP_ERRORS as error:
-            log.warning("a name not known: %s", type(error).__name__, extra={"action": "names_unknown"})
+            log.warning("name lookup failed: %s", type(error).__name__, extra={"action": "names_unknown"})
             return
         if len(self._cache) >= MAX_CACHED_NAMES:
             self._cache.clear()

@@ -1,38 +1,53 @@
 """Conversion of Discord interactions to engine requests, and delivery of the responses in time."""
 
 from __future__ import annotations
-
 import asyncio
 import logging
 import re
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable
+from collections.abc import Callable
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, Final, Generic
-
+from typing import Any
+from typing import Final
+from typing import Generic
 import discord
-
 from adapters.discord import responses
-from adapters.discord.command_mentions import LINE_OPTION, CommandMentions
+from adapters.discord.command_mentions import LINE_OPTION
+from adapters.discord.command_mentions import CommandMentions
 from adapters.discord.directory import DiscordDirectory
-from adapters.discord.interaction import InteractionInfo, parse_interaction
+from adapters.discord.interaction import InteractionInfo
+from adapters.discord.interaction import parse_interaction
 from adapters.discord.limits import SECOND_SELECT_PREFIX
-from adapters.discord.manifest import MESSAGE_COMMAND, CommandManifest
+from adapters.discord.manifest import MESSAGE_COMMAND
+from adapters.discord.manifest import CommandManifest
 from adapters.discord.markup import PLATFORM
 from adapters.discord.member_events import DiscordMemberEvents
-from adapters.discord.modals import MODAL_ID_PREFIX, parse_modal_values
+from adapters.discord.modals import MODAL_ID_PREFIX
+from adapters.discord.modals import parse_modal_values
 from bot.blocks import Paragraph
-from bot.engine.adapter_support import list_user_groups, save_paged_request, suggest_values
+from bot.engine.adapter_support import list_user_groups
+from bot.engine.adapter_support import save_paged_request
+from bot.engine.adapter_support import suggest_values
 from bot.engine.dispatcher import Engine
 from bot.framework.commands import Shortcut
 from bot.framework.pagination import get_requested_page
 from bot.framework.params import EntityParam
-from bot.framework.payloads import decode_payload, decode_selection
+from bot.framework.payloads import decode_payload
+from bot.framework.payloads import decode_selection
 from bot.framework.signature import CommandSignature
 from bot.i18n import Text
-from bot.models.interactions import FieldType, Form, Reply, Request, RequestSource, Response
+from bot.models.interactions import FieldType
+from bot.models.interactions import Form
+from bot.models.interactions import Reply
+from bot.models.interactions import Request
+from bot.models.interactions import RequestSource
+from bot.models.interactions import Response
 from bot.parse.binder import bind_tokens
 from bot.parse.command_finder import ROOT_COMMAND
-from bot.parse.tokenizer import SHORT_ID_PATTERN, UnclosedQuoteError, tokenize_line
+from bot.parse.tokenizer import SHORT_ID_PATTERN
+from bot.parse.tokenizer import UnclosedQuoteError
+from bot.parse.tokenizer import tokenize_line
 from bot.ports import T
 from bot.rendering.formatter import sanitize_text
 
@@ -109,9 +124,9 @@ class InteractionDispatcher(Generic[T]):
                         interaction, await suggest_values(self._engine, request, param, text)
                     )
                 case _:
-                    raise InvalidInteractionError("an interaction of a kind that we do not know")
+                    raise InvalidInteractionError("unknown interaction type")
         except InvalidInteractionError as error:
-            log.warning("not ours: %s", error, extra={"action": "odd_interaction"})
+            log.warning("invalid interaction: %s", error, extra={"action": "odd_interaction"})
             await responses.send_error_notice(
                 interaction, Paragraph(_UNRECOGNIZED_NOTICE), self._command_mentions
             )
@@ -217,14 +232,14 @@ def _parse_options(info: InteractionInfo, manifest: CommandManifest) -> tuple[st
     data = info.data
     path = manifest.paths.get(str(data.get("name", "")))
     if path is None:
-        raise InvalidInteractionError("a command that this version does not have")
+        raise InvalidInteractionError("unknown command")
     try:
         options = data.get("options") or []
         texts = {str(option["name"]): _format_option_value(option.get("value", "")) for option in options}
         arguments = {name: _unquote(value, name) for name, value in texts.items()}
         focused = next((str(option["name"]) for option in options if option.get("focused")), "")
     except (KeyError, TypeError, AttributeError) as error:
-        raise InvalidInteractionError("options that are not options") from error
+        raise InvalidInteractionError("malformed options") from error
     return path, arguments, focused
 
 
@@ -308,7 +323,7 @@ def parse_context_menu(info: InteractionInfo, manifest: CommandManifest) -> Requ
         arguments = {shortcut.message_param: str(message.get("content") or "")}
         channel_id = str(message.get("channel_id", ""))
     except (KeyError, TypeError, AttributeError) as error:
-        raise InvalidInteractionError("a menu without what was chosen") from error
+        raise InvalidInteractionError("context menu command without a target message") from error
     request = _make_request(info, RequestSource.SHORTCUT, arguments, path=signature.path)
     guild_id = info.channel.workspace or "@me"
     link = f"https://discord.com/channels/{guild_id}/{channel_id}/{message_id}"
@@ -334,8 +349,10 @@ def parse_component(info: InteractionInfo, *, is_ephemeral: bool = False) -> Req
         else:
             path, arguments = decode_payload(custom_id)
     except ValueError as error:
-        raise InvalidInteractionError("a button or a select that is not ours") from error
-    return _make_request(info, RequestSource.CLICK, arguments, path=path, is_on_reply=is_ephemeral)
+        raise InvalidInteractionError("unrecognised button or select menu") from error
+    return _make_request(
+        info, RequestSource.CLICK, arguments, path=path, is_click_on_private_reply=is_ephemeral
+    )
 
 
 def _join_selected_values(values: Any) -> str:
@@ -353,6 +370,8 @@ def parse_modal_submit(info: InteractionInfo) -> Request:
     """
     custom_id = str(info.data.get("custom_id", ""))
     if not custom_id.startswith(MODAL_ID_PREFIX) or custom_id == MODAL_ID_PREFIX:
-        raise InvalidInteractionError("a form that is not ours")
+        raise InvalidInteractionError("unrecognised modal")
     arguments = parse_modal_values(info.data.get("components"))
-    return _make_request(info, RequestSource.FORM, arguments, draft=custom_id.removeprefix(MODAL_ID_PREFIX))
+    return _make_request(
+        info, RequestSource.FORM, arguments, draft_key=custom_id.removeprefix(MODAL_ID_PREFIX)
+    )

@@ -84,7 +84,7 @@ def translate_errors() -> Iterator[None]:
         ) from error
     except CONNECTION_ERRORS as error:
         raise GatewayError(
-            f"the connection was cut: {type(error).__name__}", outcome=DeliveryOutcome.UNKNOWN, is_outage=True
+            f"connection lost: {type(error).__name__}", outcome=DeliveryOutcome.UNKNOWN, is_outage=True
         ) from error
 
 

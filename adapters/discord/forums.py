@@ -52,7 +52,10 @@ class ForumPosts:
     async def create_post(
         self, forum: ChannelRef, title: str, notification: NotificationMessage, content: MessageContent
     ) -> str:
-        """Create a forum post and return its id, which is also the id of its first message."""
+        """Create a forum post, pinned if the content is, and return its id.
+
+        The id is also that of its first message. The channel is remembered as a forum.
+        """
         self._forums.add(forum)
         message = {
             "content": notification.text,

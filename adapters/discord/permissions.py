@@ -61,13 +61,13 @@ async def check_channel_permissions(
     if guild_count > _MAX_GUILDS:
         note = (
             f"{guild_count - _MAX_GUILDS:,} more were not asked about."
-            " What cannot be posted there stands in the inboxes"
+            " Messages that cannot be posted there appear in the inboxes"
         )
         results.append(CheckResult("Discord's servers", note))
     if any(result.remedy for result in results):
         return results
     count = sum(len(by_guild[guild_id]) for guild_id in guild_ids)
-    return [CheckResult("Discord's homes", f"messages can be posted in each of {count}"), *results]
+    return [CheckResult("Discord's group channels", f"messages can be posted in each of {count}"), *results]
 
 
 async def _check_guild(
@@ -88,7 +88,7 @@ async def _check_guild(
                 for result in await _check_channel(client, channel_ref, bot_member, channels_by_id)
             ]
     except (discord.NotFound, discord.Forbidden):
-        remedy = "Invite it again with the link above, or give the groups that lived there another home."
+        remedy = "Invite it again with the link above, or move its groups to other channels."
         return [CheckResult(subject, "Convenor is not in it", remedy)]
     except _REQUEST_ERRORS as error:
         return [

@@ -30,7 +30,7 @@ _PRUNE_THRESHOLD: Final = 5000
 
 
 class DiscordRateLimiter:
-    """The rate limit state of one client. Pass `trace` to the client as `http_trace`."""
+    """The rate limit state of one client. Pass `trace_config` to the client as `http_trace`."""
 
     def __init__(self) -> None:
         self._blocked_until: dict[str, float] = {}

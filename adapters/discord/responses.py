@@ -107,7 +107,7 @@ async def send_error_notice(
                 raise
             await _call_with_retry(lambda: interaction.edit_original_response(view=view))
     except (discord.HTTPException, *CONNECTION_ERRORS) as error:
-        log.warning("nothing could be said: %s", type(error).__name__, extra={"action": "answer_lost"})
+        log.warning("error notice not delivered: %s", type(error).__name__, extra={"action": "answer_lost"})
 
 
 async def _call_with_retry(call: Callable[[], Awaitable[object]]) -> None:

@@ -33,7 +33,8 @@ async def upsert_event(
 ) -> MessageRef:
     """Create or update a meeting's event, or mark it as active once the meeting has started.
 
-    Returns a reference whose message id is the event id, or "" if no event was created.
+    No event is created for a private channel. Returns a reference whose message id is the event id, or ""
+    if no event was created.
 
     Raises:
         GatewayError: A request failed temporarily. Permanent rejections are ignored.

@@ -84,7 +84,7 @@ _UNSUBSCRIBE_TEMPLATE: Final = Markup(' <a href="{stop}">{label}</a>')
 
 @frozen(kw_only=True)
 class OutgoingEmail:
-    """The content of an email before it is rendered. Its only button shows `label` and opens `link`."""
+    """The content of an email before it is rendered. It has exactly one button."""
 
     to: str
     subject: str
@@ -445,14 +445,14 @@ class EmailGateway(Generic[T]):
             ) from error
         except aiosmtplib.SMTPNotSupported as error:
             raise GatewayError(
-                "the server knows no such letters in addresses",
+                "the server does not support non-ASCII addresses",
                 permanent=True,
                 failure=DeliveryFailure.RECIPIENT_REFUSED,
             ) from error
         except aiosmtplib.SMTPDataError as error:
             raise GatewayError(f"the mail is refused ({error.code})", permanent=error.code >= 500) from error
         except aiosmtplib.SMTPReadTimeoutError as error:
-            raise GatewayError("the mail server fell silent", outcome=DeliveryOutcome.UNKNOWN) from error
+            raise GatewayError("the mail server timed out", outcome=DeliveryOutcome.UNKNOWN) from error
         except (aiosmtplib.SMTPException, OSError) as error:
             raise _make_outage_error(error) from error
 

@@ -26,7 +26,7 @@ class PollEmailContent:
     blocks: Sequence[Block]
     poll_keys: tuple[str, ...]
     digest: str = ""
-    """The digest of the poll's text, as in `SentEmail.digest`."""
+    """The hash of the poll's text, which is stored with the sent email."""
     reply_hint: Sequence[Block] = ()
     """Instructions for voting by reply."""
 

@@ -34,7 +34,8 @@ class Authorizer:
 
         The sender may be from another workspace. A click therefore belongs to the workspace of the message,
         and a modal to the workspace of the channel where it was opened. For an org-wide installation, the
-        sender's team id in `body` is replaced by the enterprise id.
+        workspace's stored data is merged into the organisation's, and the sender's team id in `body` is
+        replaced by the enterprise id.
 
         Raises:
             UnavailableError: Installations cannot be looked up at the moment.

@@ -166,7 +166,7 @@ class UserDirectory:
                 cache_seconds = _SHORT_CACHE_SECONDS if profile.is_deactivated else CACHE_SECONDS
         except (NotInstalledError, UnavailableError, *API_ERRORS) as error:
             log.info(
-                "no profile: %s",
+                "profile lookup failed: %s",
                 get_error_code(error) or type(error).__name__,
                 extra={"action": "no_profile"},
             )

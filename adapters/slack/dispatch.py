@@ -110,7 +110,10 @@ class InteractionDispatcher:
     # Block actions, shortcuts and the Home tab
 
     async def handle_block_action(self, interaction: SlackInteraction, action: Payload) -> None:
-        """Run the command behind a clicked button or a selected menu option. Link buttons are ignored."""
+        """Run the command behind a clicked button or a selected menu option, and show the response.
+
+        Link buttons are ignored. After an action on the Home tab, the tab is refreshed.
+        """
         if str(action.get("action_id") or "").startswith(LINK_ACTION_PREFIX):
             return
         info = await self._fetch_platform_info(interaction)

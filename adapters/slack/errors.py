@@ -132,7 +132,7 @@ def to_gateway_error(error: BaseException) -> GatewayError:
         )
     delay = find_retry_after(error)
     if delay is not None:
-        return GatewayError("Slack asks to wait", retry_after=delay)
+        return GatewayError("rate limited by Slack", retry_after=delay)
     code = get_error_code(error)
     if code in NOT_IN_CHANNEL_CODES:
         message = "Convenor is not in this channel: somebody there types /invite @Convenor"
@@ -144,7 +144,7 @@ def to_gateway_error(error: BaseException) -> GatewayError:
     status = getattr(error.response, "status_code", 0)
     if code in SERVER_ERROR_CODES or not code or status >= 500:
         return GatewayError(
-            f"Slack had a fault ({code or status})", outcome=DeliveryOutcome.UNKNOWN, is_outage=True
+            f"Slack server error ({code or status})", outcome=DeliveryOutcome.UNKNOWN, is_outage=True
         )
     if code == INVALID_BLOCKS_CODE:
         return InvalidBlocksError(

@@ -66,7 +66,7 @@ class SlackGateway:
             return await self._post_message(channel, content)
 
     def _disable_charts(self, channel: ChannelRef, content: MessageContent) -> bool:
-        """Disable charts in the workspace if one may have caused the rejection, and return whether it did."""
+        """Disable charts in the workspace if one may have caused the rejection. Return whether they were disabled."""
         has_chart = any(isinstance(block, Breakdown) for block in content.blocks)
         if not has_chart or channel.workspace in self._teams_without_charts:
             return False
@@ -164,7 +164,10 @@ class SlackGateway:
         return MessageRef(message.channel, str(ids))
 
     async def delete(self, message: MessageRef) -> None:
-        """Delete a message and its continuation pages. Permanent errors, such as a missing message, are ignored."""
+        """Delete a message and its continuation pages. A user group's members are left unchanged.
+
+        Permanent errors, such as a missing message, are ignored.
+        """
         if message.channel.is_role:
             return
         ids, channel = PageIds.parse(message.message), message.channel

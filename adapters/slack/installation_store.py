@@ -91,7 +91,9 @@ class InstallationStore:
                     await self._write(new)
                 return
             except UnavailableError as error:
-                log.warning("a token is not kept yet: %s", error, extra={"action": "slack_token_unkept"})
+                log.warning(
+                    "refreshed token not stored yet: %s", error, extra={"action": "slack_token_unkept"}
+                )
                 await asyncio.sleep(_RETRY_SECONDS)
 
     async def delete_installation(self, team: str, event_time: object) -> None:
@@ -101,7 +103,10 @@ class InstallationStore:
         """
         installation = await self.find_installation(team)
         if installation is not None and isinstance(event_time, int) and event_time < installation.since:
-            log.info("the end of an earlier installation", extra={"action": "slack_uninstalled_before"})
+            log.info(
+                "ignored the uninstall event of an earlier installation",
+                extra={"action": "slack_uninstalled_before"},
+            )
             return
         await self._vault.delete(INSTALLATIONS_NAMESPACE, team)
         self._cache.clear()

@@ -28,7 +28,7 @@ class SlackInteraction:
     """The id of the workspace or organisation that installed the app."""
     user: str
     user_team: str = ""
-    """The id of the user's own workspace, which may differ from `team` in a shared channel."""
+    """The id of the user's own workspace, which may differ from `team_id` in a shared channel."""
     workspace: str = ""
     """The workspace of the interaction. An organisation has several, each with its own user groups."""
     channel: str = ""

@@ -53,7 +53,7 @@ def render_slack_manifest(
     If `mode` is None, it is inferred from the configured credentials.
 
     Raises:
-        SettingsError: HTTP mode or OAuth is used, but no public URL is configured.
+        PlatformSettingsError: HTTP mode or OAuth is used, but no public URL is configured.
     """
     if mode is None:
         http = settings.slack_app_token is None and settings.slack_signing_secret is not None

@@ -173,7 +173,9 @@ class SlackMemberEvents:
                 client = await self._workspaces.get_client(installation.team, retry=True)
                 response = await client.migration_exchange(users=batch)
             except (NotInstalledError, *API_ERRORS) as error:
-                log.warning("no new ids: %s", get_error_code(error), extra={"action": "ids_unknown"})
+                log.warning(
+                    "user id migration failed: %s", get_error_code(error), extra={"action": "ids_unknown"}
+                )
                 return
             id_map = {
                 old: new_id for old, new_id in (response.get("user_id_map") or {}).items() if old != new_id

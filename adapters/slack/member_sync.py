@@ -37,7 +37,10 @@ class SlackMemberSource:
         self._directory = directory
 
     async def count_role_members(self, request: SyncRequest) -> Mapping[str, int | None]:
-        """Map each requested user group to 0 if it exists, or to None if it is deleted or disabled."""
+        """Map each requested user group to 0 if it exists, or to None if it is deleted or disabled.
+
+        Members are not counted, because Slack reports changes to user groups as events.
+        """
         response = await self._call_api(
             request, lambda web: web.usergroups_list, await self._fetch_workspace_id(request)
         )
@@ -89,7 +92,7 @@ class SlackMemberSource:
                     profile.to_platform_info(status),
                 )
             elif user in profiles and not profile.is_known:
-                failure = UnavailableError("Slack did not tell of everybody")
+                failure = UnavailableError("some Slack profiles could not be loaded")
             if channel_members is not None and not profile.is_deactivated:
                 yield (
                     request.channel,

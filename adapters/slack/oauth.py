@@ -145,7 +145,7 @@ class SlackOAuthFlow:
     # Token rotation
 
     async def refresh_expiring_tokens(self) -> None:
-        """Refresh the tokens that expire within `REFRESH_MARGIN`.
+        """Refresh and store the tokens that expire within `TOKEN_REFRESH_MARGIN`.
 
         If several instances refresh the same token, Slack accepts only one of them.
 

@@ -14,7 +14,7 @@ class PageIds:
     """The timestamps of the Slack messages that make up one post.
 
     In string form, `1.5` is one message, and `1.5+1.6+1.7` has two more pages in its thread. `1.5+` must
-    never get more pages (`is_single`). A direct message is prefixed with its conversation id: `D1:1.5`.
+    never get more pages. A direct message is prefixed with its conversation id: `D1:1.5`.
     """
 
     conversation: str

@@ -108,7 +108,7 @@ def render_notification_text(content: MessageContent) -> str:
 
 
 def render_text_object(text: LazyText, locale: UserLocale, max_length: int) -> Json:
-    """Render text as a one-line `render_text_object` object of at most `max_length` characters."""
+    """Render text as a one-line `plain_text` object of at most `max_length` characters."""
     return _make_plain_text(truncate_text(_join_lines(format_text(text, locale, _PLAIN)), max_length))
 
 

@@ -151,7 +151,7 @@ class Responder:
                 client, interaction, render_message((render_error_notice(failure.reference),), locale)
             )
         if failure:
-            log.error("an answer could not be delivered", extra={"action": "answer_undelivered"})
+            log.error("a reply could not be delivered", extra={"action": "answer_undelivered"})
 
     async def _send_private_message(
         self, client: AsyncWebClient, interaction: SlackInteraction, rendered: RenderedMessage

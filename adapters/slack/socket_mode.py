@@ -119,7 +119,7 @@ class SocketModeConnection:
             await asyncio.sleep(self._check_interval_seconds)
             failed_checks = 0 if await self.is_connected() else failed_checks + 1
             if failed_checks >= MAX_FAILED_CHECKS:
-                log.warning("Socket Mode is deaf; connecting anew", extra={"action": "socket_deaf"})
+                log.warning("Socket Mode is unresponsive; reconnecting", extra={"action": "socket_deaf"})
                 failed_checks = 0
                 await self.close()
                 try:

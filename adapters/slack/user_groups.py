@@ -222,5 +222,5 @@ def _make_failed_group(name: str, error: BaseException) -> UserGroup:
     if code in ("no_such_subteam", "subteam_not_found", _PLAN_UPGRADE_CODE):
         return UserGroup(name=name, failure=UserGroupFailure.DELETED)
     if code in AUTH_CODES:
-        log.warning("Slack denies it: %s", code, extra={"action": "user_group_denied"})
+        log.warning("Slack denied access to user groups: %s", code, extra={"action": "user_group_denied"})
     return UserGroup(name=name, failure=UserGroupFailure.FAILED)

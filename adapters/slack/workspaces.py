@@ -49,7 +49,6 @@ class Installation:
     user: str = ""
     """The id of the bot user, which people mention."""
     bot: str = ""
-    """The bot id."""
     name: str = ""
     since: int = 0
     """The installation time in Unix seconds."""
@@ -75,7 +74,7 @@ class _Client(AsyncWebClient):
             return await super().api_call(api_method, **kwargs)
         except AttributeError as error:
             # The SDK expects JSON, but a proxy may respond with something else.
-            raise SlackClientError("not an answer of Slack") from error
+            raise SlackClientError("the response is not from Slack") from error
 
 
 class WorkspaceRegistry:

@@ -16,11 +16,11 @@ COMMANDS = {
     "console": "a terminal as a full platform",
     "play": "play a conversation from a file, on a virtual clock",
     "demo": "a working group's month in about a minute",
-    "check": "what is wrong with this installation, and how to mend it",
-    "manifest": "what a platform must be told about our commands",
-    "migrate": "bring the database to this version",
+    "check": "diagnose this installation, and suggest a fix for each problem",
+    "manifest": "print the manifest that registers the commands with a platform",
+    "migrate": "upgrade the database schema to this version",
     "backup": "copy the database to a file, also while Convenor runs",
-    "restore": "go on from a backup: old votes do not decide, and everybody is told",
+    "restore": "resume from a backup: open polls are voted on again, and groups are notified",
     "export": export.DESCRIPTION,
     "deliveries": deliveries.DESCRIPTION,
     "verify": verify.DESCRIPTION,
@@ -112,13 +112,13 @@ def _make_parser() -> ArgumentParser:
     verify.add_arguments(subparsers["verify"])
     subparsers["backup"].add_argument("file", metavar="FILE", help="the copy")
     subparsers["restore"].description = (
-        "Goes on from a backup. Stop Convenor, and put the backup in the place of the database first.\n"
+        "Resumes from a backup. First stop Convenor, and replace the database with the backup.\n"
         "Polls that were open get three more days, and everybody votes again. Each channel is told once."
     )
     subparsers["restore"].add_argument(
         "--since",
         metavar="MOMENT",
-        help="when the copy was made, as in 2026-12-01T14:00Z, if Convenor cannot see it",
+        help="when the backup was made, such as 2026-12-01T14:00Z, if it is not detected",
     )
     subparsers["demo"].add_argument("--fast", action="store_true", help="without pauses")
     return parser

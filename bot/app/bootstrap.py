@@ -57,7 +57,7 @@ class App:
             await self.store.write(lambda tx: retention.schedule_sweep(tx, self.clock.now()))
 
     async def serve(self) -> None:
-        """Start the application and its scheduler."""
+        """Recover unfinished work, listen for newly committed jobs and messages, and start the scheduler."""
         await self.start()
         self.store.on_new_work = self.scheduler.wake
         self.store.listen()
@@ -74,7 +74,7 @@ class App:
 
     async def check_clock(self) -> str:
         """Return a warning if the system clock has jumped, or "" if it has not."""
-        return f"The clock leapt by {leap}. Set it right." if (leap := self.clock.skew) else ""
+        return f"The system clock jumped by {leap}. Correct it." if (leap := self.clock.skew) else ""
 
     async def check_delivery(self) -> str:
         """Describe the platforms that are not accepting messages, or return "" if all are."""
@@ -85,7 +85,7 @@ class App:
         )
 
     async def close(self) -> None:
-        """Finish the work in progress and close the database."""
+        """Stop the scheduler after its current work, close the store and release the database lock."""
         await self.scheduler.stop()
         self.store.close()
         self.database.release_lock()
@@ -147,7 +147,7 @@ def make_platforms(settings: Settings, clock: Clock) -> tuple[Platform[UnitOfWor
     """Build the configured chat platforms and those of plugins. Other adapters are not imported.
 
     Raises:
-        SettingsError: A platform is misconfigured, or a plugin cannot be loaded.
+        PlatformSettingsError: A platform is misconfigured, or a plugin cannot be loaded.
     """
     built_in: list[Platform[UnitOfWork]] = []
     if "Slack" in settings.platforms:
@@ -192,18 +192,19 @@ def render_platform_manifest(name: str, settings: Settings, mode: str | None) ->
     """Render the manifest that registers the commands with Slack or Discord.
 
     Raises:
-        SettingsError: The platform has no manifest, or a setting that it needs is missing.
+        PlatformSettingsError: The platform has no manifest, or a setting that it needs is missing.
     """
     if name == "slack":
-        from adapters.slack.manifest import ConnectionMode
-        from adapters.slack.manifest import render_slack_manifest as slack_manifest
+        from adapters.slack.manifest import ConnectionMode, render_slack_manifest
 
-        return slack_manifest(get_command_signatures(), settings, ConnectionMode(mode) if mode else None)
+        return render_slack_manifest(
+            get_command_signatures(), settings, ConnectionMode(mode) if mode else None
+        )
     if name == "discord":
-        from adapters.discord.manifest import format_manifest as discord_manifest
+        from adapters.discord.manifest import format_manifest
 
-        return discord_manifest(get_command_signatures())
-    raise PlatformSettingsError(f"There is no manifest for {name}. There are those for: slack, discord")
+        return format_manifest(get_command_signatures())
+    raise PlatformSettingsError(f"There is no manifest for {name}. Choose slack or discord.")
 
 
 def get_command_signatures() -> Mapping[str, CommandSignature]:
@@ -226,7 +227,7 @@ async def serve_platforms(
 
     Raises:
         StorageError: The database cannot be opened.
-        SettingsError: No platform is left running.
+        PlatformSettingsError: No platform is left running.
     """
     from adapters.web.http.server import HttpServer, restrict_to_operators
     from adapters.webhooks.alerts import send_alert
@@ -343,7 +344,7 @@ async def serve_playground(folder: Path, port: int, on_ready: Callable[[str], No
     """Serve the playground on localhost until cancelled, and call `on_ready` with its URL.
 
     Raises:
-        SettingsError: The server cannot listen on the port.
+        PlatformSettingsError: The server cannot listen on the port.
     """
     from adapters.web.http.server import HttpServer
     from adapters.web.playground.routes import Playground

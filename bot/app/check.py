@@ -35,7 +35,7 @@ def check_plugins() -> Iterator[CheckResult]:
         ("platform", plugins.PLATFORM_ENTRY_POINTS),
     ):
         for entry in plugins.list_entry_points(group):
-            yield CheckResult(f"{kind} {entry.name}", f"comes from another package: {entry.value}")
+            yield CheckResult(f"{kind} {entry.name}", f"is provided by a plugin: {entry.value}")
 
 
 def check_file_permissions(*files: Path) -> Iterator[CheckResult]:
@@ -60,12 +60,12 @@ def check_clock(now: datetime) -> Iterator[CheckResult]:
     try:
         summer = datetime(2026, 7, 1, 12, tzinfo=ZoneInfo("Europe/Paris"))
     except ZoneInfoNotFoundError:
-        yield CheckResult("zones", "there is no data on time zones", "Run: make setup")
+        yield CheckResult("zones", "the time zone database is missing", "Run: make setup")
         return
     if summer.utcoffset() == datetime(2026, 1, 1, 12, tzinfo=summer.tzinfo).utcoffset():
-        yield CheckResult("zones", "the data on time zones knows no summer time", "Run: make setup")
+        yield CheckResult("zones", "the time zone database has no daylight saving rules", "Run: make setup")
     else:
-        yield CheckResult("zones", "known, with their summer times")
+        yield CheckResult("zones", "installed, with daylight saving rules")
 
 
 def check_catalogs() -> CheckResult:
@@ -73,9 +73,7 @@ def check_catalogs() -> CheckResult:
     try:
         names = [catalog.get_native_name(language) for language in catalog.list_languages()]
     except (OSError, ValueError) as error:
-        return CheckResult(
-            "languages", f"a catalogue cannot be read ({error})", "Get the files of this version again."
-        )
+        return CheckResult("languages", f"a catalogue cannot be read ({error})", "Reinstall this version.")
     return CheckResult("languages", ", ".join(names))
 
 

@@ -114,7 +114,7 @@ def _add_draw_arguments(parser: ArgumentParser) -> None:
 
 def _parse_positive_int(text: str) -> int:
     if not (text.isascii() and text.isdigit()) or not 1 <= int(text[:12]) <= _MAX_INTEGER or len(text) > 12:
-        raise ArgumentTypeError(f"{text[:40]!r} is no whole number from 1 to {_MAX_INTEGER}")
+        raise ArgumentTypeError(f"{text[:40]!r} is not a whole number from 1 to {_MAX_INTEGER}")
     return int(text)
 
 
@@ -151,15 +151,15 @@ def _run_count(options: Namespace) -> str:
 def _apply_options(election: BallotSet, options: Namespace) -> BallotSet:
     """Override the file's counting options with those from the command line."""
     values: dict[str, Any] = {
-        "voters": options.voters,
-        "quorum": options.quorum,
-        "motion": options.motion,
-        "majorities": tuple(_parse_majority(election, text) for text in options.majority) or None,
-        "unranked_last": None if options.unranked is None else options.unranked == "last",
+        "eligible_voter_count": options.voters,
+        "quorum_votes": options.quorum,
+        "motion_type": options.motion,
+        "majority_ratios": tuple(_parse_majority(election, text) for text in options.majority) or None,
+        "ranks_omitted_options_last": None if options.unranked is None else options.unranked == "last",
     }
     for name, parameter, text in (
-        ("default", "default", options.default),
-        ("casting_vote", "casting-vote", options.casting_vote),
+        ("default_option_index", "default", options.default),
+        ("casting_vote_option_index", "casting-vote", options.casting_vote),
     ):
         values[name] = None if text is None else _get_option_index(election, parameter, text)
     count_options = replace(

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from bot.ports import Outage
     from storage.account.delivery_log import DeliveryLogEntry
 
-DESCRIPTION: Final = "what became of reminders, digests and other notifications, and why"
+DESCRIPTION: Final = "print the delivery log of reminders, digests and other notifications"
 STATES: Final = ("held", "queued", "sent", "failed", "dropped")
 """The values of `DeliveryState`, repeated here so that `--help` need not import the engine."""
 _UNITS: Final = {"m": "minutes", "h": "hours", "d": "days", "w": "weeks"}
@@ -80,7 +80,7 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[DeliveryLogEntry], Se
 
     database = Database(url)
     if database.path is not None and not database.path.exists():
-        raise UnavailableError(f"There is no database at {database.path}. Say with --database where it is.")
+        raise UnavailableError(f"There is no database at {database.path}. Specify it with --database.")
     database.ensure_schema()
     store = Store(database, load_capabilities())
     try:

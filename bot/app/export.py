@@ -56,7 +56,7 @@ def export_calendar(url: str, name: str) -> CalendarExport:
 
     database = Database(url)
     if database.path is not None and not database.path.exists():
-        raise GroupLookupError(f"There is no database at {database.path}. Say with --database where it is.")
+        raise GroupLookupError(f"There is no database at {database.path}. Specify it with --database.")
     database.ensure_schema()
     store = Store(database, load_capabilities())
     try:

@@ -72,7 +72,7 @@ class Monitor:
                 if outage.started_at <= before
             }
             if self._clock.skew:
-                alerts["The system's clock is wrong. No timer runs until it is right."] = (
+                alerts["The system clock is wrong. No scheduled job runs until it is corrected."] = (
                     "The clock is right again."
                 )
             lines = [alert for alert in alerts if alert not in self._active_alerts]
@@ -85,7 +85,7 @@ class Monitor:
                 await self._send("\n".join(("Convenor:", *lines)))
             self._active_alerts, self._stuck_count = alerts, backlog.stuck
         except (UnavailableError, OSError) as error:
-            log.warning("no alert: %s", error, extra={"action": "alert_failed"})
+            log.warning("cannot send alert: %s", error, extra={"action": "alert_failed"})
 
     async def _read_backlog(self, before: datetime) -> tuple[QueueBacklog, list[Outage]]:
         def read(tx: UnitOfWork) -> tuple[QueueBacklog, list[Outage]]:
@@ -107,7 +107,7 @@ class Monitor:
         library.disable_created_metrics()
         registry = library.CollectorRegistry()
         library.ProcessCollector(registry=registry)
-        description = "Commands that people used, and what became of them."
+        description = "Commands handled, by outcome."
         commands = library.Counter("convenor_commands", description, ("command", "became"), registry=registry)
         for (path, outcome), count in sorted(self._engine.request_counts.items()):
             commands.labels(path, outcome).inc(count)
@@ -121,7 +121,7 @@ class Monitor:
         messages.labels("parked").set(backlog.dead_letters)
         delay = self._clock.now() - backlog.next_job_at if backlog.next_job_at else timedelta(0)
         oldest = library.Gauge(
-            "convenor_oldest_timer_seconds", "How late the oldest timer is.", registry=registry
+            "convenor_oldest_timer_seconds", "How overdue the oldest scheduled job is.", registry=registry
         )
         oldest.set(max(delay.total_seconds(), 0))
         description = "Whether the platform takes no messages now."

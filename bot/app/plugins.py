@@ -35,19 +35,19 @@ def load_features() -> tuple[Feature[UnitOfWork], ...]:
     """Load the built-in features, followed by those of plugins.
 
     Raises:
-        SettingsError: A plugin cannot be loaded, or uses a name that is taken.
+        PlatformSettingsError: A plugin cannot be loaded, or uses a name that is taken.
     """
     from bot.framework.feature import Feature
     from bot.framework.registry import Registry
-    from commands import FEATURES as OURS
+    from commands import FEATURES
 
-    features = OURS
+    features = FEATURES
     for entry in list_entry_points(FEATURE_ENTRY_POINTS):
         # Check before importing: clashing tables would give an obscure error.
         _require_unused_name(entry, entry.name, features)
         feature = _load_entry_point(entry)
         if not isinstance(feature, Feature):
-            raise _make_plugin_error(entry, f"{entry.value} is no Feature")
+            raise _make_plugin_error(entry, f"{entry.value} is not a Feature")
         _require_unused_name(entry, feature.name, features)
         features = (*features, feature)
         try:
@@ -70,7 +70,7 @@ def load_plugin_platforms(
     """Build the platforms that plugins provide.
 
     Raises:
-        SettingsError: A plugin cannot be loaded, or its platform's name differs from that of its entry point.
+        PlatformSettingsError: A plugin cannot be loaded, or its platform's name differs from that of its entry point.
     """
     for entry in list_entry_points(PLATFORM_ENTRY_POINTS):
         make = _load_platform(entry)
@@ -89,7 +89,7 @@ def load_capabilities() -> CapabilityRegistry:
     Platforms that are not configured count too, because the database may hold their accounts and channels.
 
     Raises:
-        SettingsError: A package cannot be loaded, or its declaration is not a `PlatformCapabilities`.
+        PlatformSettingsError: A package cannot be loaded, or its declaration is not a `PlatformCapabilities`.
     """
     from adapters.console.capabilities import CAPABILITIES as CONSOLE
     from adapters.discord.capabilities import CAPABILITIES as DISCORD

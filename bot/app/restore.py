@@ -69,7 +69,7 @@ async def restore_backup(
         since = since or restore_check.find_backup_time(app.database)
         if since is None:
             raise NotABackupError(
-                "This database is no copy, as far as Convenor can see. If it is one, say from when:"
+                "This database is not recognised as a backup. If it is one, give its time:"
                 " convenor restore --since 2026-12-01T14:00Z"
             )
         # Read the time before moving the clock: `since` may be in the future, and new links must work.
@@ -85,7 +85,10 @@ async def restore_backup(
 
 
 def _revoke_access(tx: UnitOfWork, now: datetime) -> int:
-    """End everything that may have been revoked after the backup was made, and return the number of tokens."""
+    """Revoke all sessions, links, codes and API tokens, pause all recipients, and return the number of tokens.
+
+    Any of them may have been revoked after the backup was made.
+    """
     revocations.revoke_all(tx, now)
     linking.delete_all_codes(tx)
     recipients.pause_all(tx)

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from bot.models.audit_export import PublishedAuditLog
 
-DESCRIPTION: Final = "check a record.json from a group's page: has anybody changed it?"
+DESCRIPTION: Final = "verify an audit log (record.json) downloaded from a group's page"
 EXAMPLES: Final = """
 A file alone cannot show whether it was changed. Compare it with what you kept:
 

@@ -196,18 +196,18 @@ ENGLISH_TENS: Final = "20 twenty, 30 thirty, 40 forty, 50 fifty, 60 sixty, 70 se
 ENGLISH_START_PREFIXES: Final = "from, since, starting, starting from, starting on, as of"
 
 
-_GRAMMAR_FLAGS: Final = (
-    "adjectives_follow",
-    "month_leads",
-    "before_follows",
-    "before_may_include",
-    "next_is_of_next_week",
-    "no_blanks",
-    "dots_are_dates",
-    "dashes_are_hours",
-    "short_hours",
-)
-"""Boolean keys of the `[grammar]` table in `typed.toml`. Each is also a field of `KeywordTable`."""
+_GRAMMAR_FLAGS: Final = {
+    "adjectives_follow": "has_adjective_after_noun",
+    "month_leads": "is_month_always_first",
+    "before_follows": "has_before_after_date",
+    "before_may_include": "before_may_include_day",
+    "next_is_of_next_week": "next_weekday_means_next_week",
+    "no_blanks": "has_no_word_spaces",
+    "dots_are_dates": "dot_separates_day_and_month",
+    "dashes_are_hours": "dash_separates_minutes",
+    "short_hours": "h_suffix_means_time_of_day",
+}
+"""The `KeywordTable` field for each boolean key of the `[grammar]` table in `typed.toml`."""
 
 
 @frozen
@@ -217,7 +217,7 @@ class KeywordTable:
     spellings: Mapping[str, str]
     """The grammar terms for each normalised spelling."""
     lenient_spellings: Mapping[str, str]
-    """`spellings`, plus the words that are accepted only where a date is expected."""
+    """`terms_by_spelling`, plus the words that are accepted only where a date is expected."""
     ordinal_suffixes: frozenset[str]
     """The suffixes of ordinal numbers, such as the "th" of "15th"."""
     start_prefixes: Mapping[str, str]
@@ -284,7 +284,7 @@ def get_keywords(language: str) -> KeywordTable:
         recurrence_prefixes=_parse_keyword_list(grammar.get("repeats", "")),
         split_patterns=grammar.get("apart", {}),
         prefixes=grammar.get("prefixes", ""),
-        **{name: True for name in _GRAMMAR_FLAGS if grammar.get(name)},
+        **{field: True for key, field in _GRAMMAR_FLAGS.items() if grammar.get(key)},
     )
 
 

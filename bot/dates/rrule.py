@@ -48,7 +48,7 @@ _MAX_INTERVALS: Final = {
 class RRule:
     """A parsed recurrence rule.
 
-    Without `days` and `weekdays`, a weekly, monthly or yearly rule repeats on the day of its first
+    Without `month_days` and `weekdays`, a weekly, monthly or yearly rule repeats on the day of its first
     occurrence. `hours` are local time. An hourly rule has none, and is computed in UTC.
     """
 

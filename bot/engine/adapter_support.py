@@ -45,7 +45,7 @@ async def suggest_values(engine: Engine[T], request: Request, param_name: str, p
     except CommandError:
         return Suggestions(())
     except Exception:
-        log.exception("no suggestions for %s", request.path, extra={"action": "suggest_failed"})
+        log.exception("cannot list suggestions for %s", request.path, extra={"action": "suggest_failed"})
         return Suggestions(())
 
 
@@ -103,5 +103,5 @@ async def save_paged_request(engine: Engine[T], request: Request) -> str:
     except CommandError:
         return ""
     except Exception:
-        log.exception("draft not kept", extra={"action": "draft_not_kept"})
+        log.exception("cannot save draft", extra={"action": "draft_not_kept"})
         return ""

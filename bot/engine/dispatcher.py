@@ -297,7 +297,7 @@ class Engine(Generic[T]):
                     lambda tx: prompts.offer_corrections(self.make_context(tx, fresh, {}), reply, prepared)
                 )
         except Exception:  # The error is still worth sending without its buttons.
-            log.exception("draft not kept", extra={"action": "draft_not_kept"})
+            log.exception("cannot save draft", extra={"action": "draft_not_kept"})
         return reply
 
     async def _report_error(self, error: Exception, request: Request, path: str) -> Reply:
@@ -313,13 +313,18 @@ class Engine(Generic[T]):
                 )
             return error_replies.render_unavailable(locale, error)
         reference = error_replies.make_error_reference(self._make_key())
-        log.error("fault in %s, reference %s", path, reference, exc_info=error, extra={"action": "fault"})
+        log.error(
+            "internal error in %s, reference %s", path, reference, exc_info=error, extra={"action": "fault"}
+        )
         return error_replies.render_internal_error(reference, await self._get_locale(request))
 
     # Contexts
 
     def make_context(self, tx: T, request: Request, arguments: Mapping[str, str]) -> CommandContext[T]:
-        """Make the context that handlers receive: the caller, the group, the time and the locale."""
+        """Make the context that handlers receive: the caller, the group, the time and the locale.
+
+        Unless the request is a click, this also caches and activates the caller's input languages.
+        """
         account = request.actor if isinstance(request.actor, AccountRef) else None
         caller = tx.load_context(
             account,
@@ -358,5 +363,5 @@ class Engine(Generic[T]):
         try:
             return await self.store.read(lambda tx: self.make_context(tx, request, {}).locale)
         except Exception:
-            log.exception("reader unknown", extra={"action": "reader_unknown"})
+            log.exception("cannot load the caller's locale", extra={"action": "reader_unknown"})
             return UserLocale()

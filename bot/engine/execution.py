@@ -39,6 +39,9 @@ def execute_once(
 ) -> tuple[Reply, Sequence[QueuedMessage]]:
     """Execute a request, or repeat the stored reply if the platform has delivered it before.
 
+    A writing command first applies the membership status that the platform reports, and greets a caller who
+    acts for the first time. If anything was written, the reply is stored for redeliveries and for `undo`.
+
     Returns:
         The reply, and the messages that the command added to the outbox.
 
@@ -192,7 +195,7 @@ def may_change_membership(ctx: CommandContext[T]) -> bool:
 
 
 def has_status_changed(ctx: CommandContext[T]) -> bool:
-    """Return whether the caller has returned to the workspace, or has lost the role that made them a member."""
+    """Return whether the platform reports that a deactivated caller is back, or that a member lost their role."""
     status, membership = ctx.request.platform_info.member_status, ctx.membership_or_none
     if status is None:
         return False

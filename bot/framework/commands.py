@@ -220,7 +220,7 @@ class Command:
         super().__init_subclass__()
         dataclass(frozen=True, kw_only=True)(cls)
         if shadowed := vars(Command).keys() & {field.name for field in fields(cls)}:  # type: ignore[arg-type]
-            raise TypeError(f"{cls.__name__} hides what each command has: {shadowed}")
+            raise TypeError(f"{cls.__name__} shadows attributes of Command: {shadowed}")
 
     @classmethod
     def list_entry_points(cls, entry_type: type[E]) -> list[E]:

@@ -188,7 +188,7 @@ def merge_draft(request: Request, draft: Draft) -> Request:
 
 
 def reopen_draft(request: Request, draft: Draft, key: str) -> Request:
-    """Return the request that a draft holds, with the values of the clicked button added."""
+    """Return the request that a draft holds, adding the clicked button's values unless it only turns a page."""
     added = {name: value for name, value in request.arguments.items() if name != "draft"}
     if (
         request.path == SHOW_MORE_PATH

@@ -17,7 +17,7 @@ GROUP_ID_MARK: Final = "~"
 
 @frozen(kw_only=True)
 class EmailUpdate:
-    """One piece of news from a group. Each recipient gets it once, and again if its `gist` changes."""
+    """An update about a group. Each recipient gets it once, and again if its `essential_content` changes."""
 
     key: str
     """Identifies the update, so that it is not sent twice."""

@@ -102,7 +102,7 @@ class ActionItemChanged(Event):
 
 @frozen
 class SuspensionEnded(Event):
-    """The event that the action items suspended with a decision are resumed or, with `cancel`, cancelled."""
+    """The event that the action items suspended with a decision are resumed or cancelled."""
 
     decision_key: str
     cancel: bool = False
@@ -117,7 +117,7 @@ class ButtonClicked(Event):
 
 @frozen
 class DatabaseRestored(Event):
-    """The event that the database was restored from a backup. Changes after `since` are lost."""
+    """The event that the database was restored from a backup. Changes after `lost_since` are lost."""
 
     since: datetime
 

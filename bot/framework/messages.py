@@ -20,7 +20,12 @@ CARD_EDIT_INTERVAL: Final = timedelta(seconds=3)
 def render_message(
     tx: T, registry: Registry[T], message: OutboxMessage, now: datetime
 ) -> MessageContent | None:
-    """Render a queued message from current data, or return None if it is no longer needed."""
+    """Render a queued message from current data, choose its thread, and remove the buttons of closed groups.
+
+    Returns:
+        The content, or None if it is no longer needed, or is for a mailing list that is paused or does not
+            receive this kind.
+    """
     context = MessageContext(
         tx=tx, now=now, subject=message.subject, address=message.address, registry=registry
     )

@@ -169,7 +169,8 @@ class DateTimeParam(BaseParam):
     date_only: bool = False
     """Whether a form asks for a day without a time."""
     duration: DurationParam | None = None
-    """Also accepts a duration within these limits ("14:00-15:30") and a recurrence. The value is then a `Schedule`.
+    """Also accepts a duration within these limits ("14:00-15:30") and a recurrence. The value is then a
+    `ParsedSchedule`.
 
     An entity that is rescheduled must have its current duration as an attribute, in minutes.
     """

@@ -60,12 +60,12 @@ def decode_payload(payload: str) -> tuple[str, dict[str, str]]:
     version, _, rest = payload.partition("~")
     path, *pairs = rest.split("~")
     if version != _VERSION or len(payload) > MAX_PAYLOAD_LENGTH or not path:
-        raise ValueError("not a token of ours")
+        raise ValueError("invalid button payload")
     arguments: dict[str, str] = {}
     for pair in pairs:
         name, equals, encoded = pair.partition("=")
         if not equals or not name.isidentifier() or name in arguments:
-            raise ValueError("not a token of ours")
+            raise ValueError("invalid button payload")
         arguments[name] = unquote(encoded, errors="strict") if "%" in encoded else encoded
     return path.replace(".", " "), arguments
 
@@ -82,7 +82,7 @@ def decode_selection(payload: str, value: str) -> tuple[str, dict[str, str]]:
     button_payload, _, param = payload.rpartition("~")
     path, arguments = decode_payload(button_payload)
     if len(payload) > MAX_PAYLOAD_LENGTH or not param.isidentifier() or param in arguments:
-        raise ValueError("not a token of ours")
+        raise ValueError("invalid button payload")
     return path, {**arguments, param: value}
 
 

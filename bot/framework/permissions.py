@@ -113,7 +113,11 @@ def can_read_pages(ctx: CommandContext[T]) -> bool:
 
 
 def _require_not_excluded(ctx: CommandContext[T], command: type[Command]) -> None:
-    """Refuse deactivated callers and those awaiting approval, unless they read in the channel or what is public."""
+    """Refuse deactivated callers, and private reads of a non-public group by callers awaiting approval.
+
+    A deactivated caller may still read in a channel that they are in. After losing a platform role, they
+    may also use `_PATHS_AFTER_ROLE_LOSS`.
+    """
     person = ctx.person_id
     reads_in_channel = (
         command.read_only and ctx.request.platform_info.is_present and not ctx.request.channel.is_private

@@ -23,9 +23,11 @@ class DailyQuota:
     """The number of times per day that a person may do something, by role."""
 
     member: int
+    """The daily limit for established members."""
     new_member: int
     """The limit for non-members, and for members within `bot.models.members.NEW_MEMBER_PERIOD`."""
     facilitator: int
+    """The daily limit for facilitators."""
     format_error: Callable[[int], LazyText]
     """`(count)`: the error message for a caller who has reached the limit, including what to do next."""
     audit_kinds: tuple[str, ...] = ()

@@ -29,7 +29,7 @@ def _index_unique(pairs: Iterable[tuple[str, V]]) -> Mapping[str, V]:
     index: dict[str, V] = {}
     for name, value in pairs:
         if name in index:
-            raise ValueError(f"two features claim {name!r}")
+            raise ValueError(f"two features declare {name!r}")
         index[name] = value
     return index
 

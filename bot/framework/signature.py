@@ -257,7 +257,7 @@ def _make_signature(command: type[Command]) -> CommandSignature:
             annotation for annotation in get_args(hints[field.name]) if type(annotation) in _DEFAULT_SYNTAX
         ]
         if len(param_types) != 1:
-            raise TypeError(f"{command.__name__}.{field.name} carries no parameter kind")
+            raise TypeError(f"{command.__name__}.{field.name} needs exactly one parameter type")
         required = field.default is MISSING and field.default_factory is MISSING
         declared.append(Param(field.name.rstrip("_"), field.name, param_types[0], required))
     params = [*declared]

@@ -79,7 +79,7 @@ class MemberSync(Generic[T]):
                 except UnavailableError:
                     pass  # The database is unavailable, which has been logged already.
                 except Exception:  # A bug must not stop the sync permanently.
-                    log.exception("a look failed", extra={"action": "look_fault"})
+                    log.exception("member sync failed", extra={"action": "look_fault"})
                 await asyncio.sleep(interval_seconds)
 
         try:
@@ -191,4 +191,4 @@ class MemberSync(Generic[T]):
 def _log_failure(request: SyncRequest, error: Exception) -> None:
     unexpected = None if isinstance(error, UnavailableError) else error
     extra = {"action": "look_failed"}
-    log.warning("cannot tell who is in %s: %s", request.channel, error, exc_info=unexpected, extra=extra)
+    log.warning("cannot list the members of %s: %s", request.channel, error, exc_info=unexpected, extra=extra)

@@ -133,7 +133,10 @@ class OutboxDispatcher(Generic[T]):
         return min(times, default=None)
 
     async def _dispatch_batch(self, platform: str) -> int:
-        """Claim and send one batch. Calls may overlap: a later one claims messages for other channels."""
+        """Claim and send one batch, or probe the outages that are due, and return how many messages were claimed.
+
+        Calls may overlap: a later one claims messages for other channels, or returns 0 while a claim is running.
+        """
         if platform in self._claiming:
             return 0
         self._claiming.add(platform)
@@ -184,7 +187,10 @@ class OutboxDispatcher(Generic[T]):
         return len(messages)
 
     async def _probe(self, gateway: Gateway, outage: Outage) -> None:
-        """Check the platform with a harmless request. A real message might arrive without our knowing."""
+        """Check the platform with a harmless request, and extend the outage if it is still down.
+
+        A real message is not used, because it might arrive without confirmation.
+        """
         started_at = self._clock.now()
         try:
             async with asyncio.timeout(self._timeout_seconds):
@@ -197,7 +203,7 @@ class OutboxDispatcher(Generic[T]):
 
     async def _record_outage(self, prefix: str, reason: str, started_at: datetime) -> Outage:
         if prefix not in self._outages:
-            log.warning("%s takes no messages: %s", prefix, reason, extra={"action": "platform_away"})
+            log.warning("%s is not accepting messages: %s", prefix, reason, extra={"action": "platform_away"})
         outage = await self._jobs.record_outage(prefix, reason, started_at, self._clock.now())
         self._outages[prefix] = outage
         return outage
@@ -221,9 +227,10 @@ class OutboxDispatcher(Generic[T]):
         self._pause_on_shared_limit(platform, priority, [*by_channel])
 
     def _pause_on_shared_limit(self, platform: str, priority: Priority, addresses: Sequence[str]) -> None:
-        """Stop claiming while a rate limit holds for the whole platform: each message would be rendered in vain.
+        """Pause this and all lower priorities if enough private conversations of a batch were rate limited.
 
-        A private conversation gets too few messages to reach a limit of its own, so many of them reveal a shared one.
+        A private conversation gets too few messages to reach a limit of its own, so many of them reveal a
+        limit for the whole platform. Each message would then be rendered in vain.
         """
         limits = [
             self._rate_limited[address]
@@ -265,7 +272,11 @@ class OutboxDispatcher(Generic[T]):
         return self._get_gateway(message).get_address_prefix(ChannelRef.parse(message.address))
 
     async def _send(self, message: OutboxMessage) -> datetime | None:
-        """Send one message. Return when its channel is free again if it is rate limited, or else None."""
+        """Render one message, post or edit it, and record the outcome. If it is no longer needed, delete it.
+
+        Returns:
+            When its channel is free again if it is rate limited, or else None.
+        """
         started_at, gateway = self._clock.now(), self._get_gateway(message)
         channel = ChannelRef.parse(message.address)
         was_sent = False
@@ -308,11 +319,15 @@ class OutboxDispatcher(Generic[T]):
         except Exception:
             log.exception("cannot send %s", message.kind, extra={"action": "message_error"})
             outcome = DeliveryOutcome.UNKNOWN if was_sent else DeliveryOutcome.NOT_SENT
-            bug = GatewayError("a fault on our side; see the log", outcome=outcome)
+            bug = GatewayError("an internal error; see the log", outcome=outcome)
             return await self._handle_failure(message, bug, started_at)
 
     async def _post_or_edit(self, message: OutboxMessage, content: MessageContent) -> MessageRef | None:
-        """Return where the message is, or None if it may have arrived and must not be repeated."""
+        """Edit the posted message or post a new one, searching first if an earlier attempt may have arrived.
+
+        Returns:
+            The message's reference, or None if it may have arrived and must not be repeated.
+        """
         gateway = self._get_gateway(message)
         is_card, is_uncertain = (
             message.is_card and message.kind != OUTAGE_SUMMARY_KIND,
@@ -345,7 +360,11 @@ class OutboxDispatcher(Generic[T]):
     async def _handle_failure(
         self, message: OutboxMessage, error: GatewayError, started_at: datetime
     ) -> datetime | None:
-        """Schedule a retry or give the message up. Return when its channel is free again if it is rate limited."""
+        """Record an outage if there is one, and postpone, hold, repost or dead-letter the failed message.
+
+        Returns:
+            When its channel is free again if it is rate limited, or else None.
+        """
         now, prefix = self._clock.now(), self._get_address_prefix(message)
         uncertain_at = message.uncertain_at or (
             started_at if error.outcome is DeliveryOutcome.UNKNOWN else None

@@ -31,7 +31,7 @@ async def run_scheduled_job(engine: Engine[T], scheduled: ScheduledJob) -> None:
     )
     if delay is not None:
         log.info(
-            "timer ran: kind=%s id=%d late=%.0fs",
+            "job ran: kind=%s id=%d late=%.0fs",
             scheduled.kind,
             scheduled.id,
             delay.total_seconds(),
@@ -40,7 +40,11 @@ async def run_scheduled_job(engine: Engine[T], scheduled: ScheduledJob) -> None:
 
 
 def _run_once(engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) -> timedelta | None:
-    """Return how late the job ran, or None if it did not run."""
+    """Run a job unless it is too late or its entity no longer exists, and delete it in either case.
+
+    Returns:
+        How late the job ran, or None if it was skipped, cancelled or had already run.
+    """
     if tx.lock_job(scheduled.id) is None:
         return None
     request = Request(
@@ -53,9 +57,11 @@ def _run_once(engine: Engine[T], tx: T, job: Job[T], scheduled: ScheduledJob) ->
     ctx = engine.make_context(tx, request, {})
     delay, has_run = ctx.now - scheduled.due_at, False
     if job.misfire_grace_time is not None and delay > job.misfire_grace_time:
-        log.warning("too late for %s", scheduled.kind, extra={"action": "timer_skipped"})
+        log.warning(
+            "skipped %s: its misfire grace time has passed", scheduled.kind, extra={"action": "timer_skipped"}
+        )
     elif (entity := _find_entity(ctx, job, scheduled.subject)) is None:
-        log.warning("nothing to do for %s", scheduled.kind, extra={"action": "timer_moot"})
+        log.warning("skipped %s: its entity no longer exists", scheduled.kind, extra={"action": "timer_moot"})
     else:
         job.run(ctx, entity)
         has_run = True

@@ -134,7 +134,7 @@ class Scheduler(Generic[T]):
         try:
             await run_scheduled_job(self._engine, scheduled)
         except Exception:
-            log.exception("timer %s failed", scheduled.kind, extra={"action": "timer_failed"})
+            log.exception("scheduled job %s failed", scheduled.kind, extra={"action": "timer_failed"})
             now = self._clock.now()
             # Waiting for as long as the job is overdue doubles the delay with each attempt.
             delay = min(max(now - scheduled.due_at, MIN_RETRY_DELAY), MAX_RETRY_DELAY)
@@ -143,7 +143,7 @@ class Scheduler(Generic[T]):
     def _is_clock_reliable(self) -> bool:
         skew = self._clock.skew
         if skew and not self._has_clock_jumped:
-            log.error("the system's clock leapt by %s: no timer runs", skew, extra={"action": "clock_leapt"})
+            log.error("the system clock jumped by %s: jobs are paused", skew, extra={"action": "clock_leapt"})
         self._has_clock_jumped = bool(skew)
         return not skew
 

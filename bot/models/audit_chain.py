@@ -1,8 +1,9 @@
 """The hash chain that makes the audit log tamper-evident.
 
 The body of an entry is canonical JSON (RFC 8785): only strings, integers, lists and objects, with sorted
-keys and no
-whitespace. Its digest is the SHA-256 of the body. The hash of an entry is the SHA-256 of the previous hash followed
+keys and no whitespace. Its digest is the SHA-256 of the body.
+
+The hash of an entry is the SHA-256 of the previous hash followed
 by its own digest, both in hexadecimal. The chain can therefore be verified from digests alone: the public gets the
 body of some entries and only the digest of the others. A random salt in each body stops those from being guessed.
 

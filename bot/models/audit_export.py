@@ -2,9 +2,8 @@
 
 The file is JSON: the group's name, the latest hash and all entries. It has the body of each public entry and the
 digest of every other one, which is enough to compute the chain (see `bot.models.audit_chain`). Anyone who
-changes an
-entry can also recompute all later hashes, so a file alone never proves that nothing was changed. An older
-hash does.
+changes an entry can also recompute all later hashes, so a file alone never proves that nothing was changed. An
+older hash does.
 """
 
 from __future__ import annotations
@@ -131,11 +130,11 @@ def parse_audit_file(text: str) -> PublishedAuditLog:
             case _:
                 raise InvalidAuditFileError("it has no group, fingerprint and entries")
     except RecursionError:
-        raise InvalidAuditFileError("its parts are nested too deeply") from None
+        raise InvalidAuditFileError("it is nested too deeply") from None
     except InvalidAuditFileError:
         raise
     except ValueError as error:
-        raise InvalidAuditFileError("it is not the JSON of a record") from error
+        raise InvalidAuditFileError("it is not valid JSON") from error
     timestamps: dict[int, datetime] = {}
     for seq, entry in enumerate(entries, 1):
         if isinstance(entry, dict):
@@ -157,10 +156,13 @@ def _get_digest(entry: Any) -> str:
 
 
 def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    """Build a JSON object. A repeated key could show one value to people and another to programs."""
+    """Build a JSON object, or raise `InvalidAuditFileError` if a key is repeated.
+
+    A repeated key could show one value to people and another to programs.
+    """
     values = dict(pairs)
     if len(values) != len(pairs):
-        raise InvalidAuditFileError("a name stands twice in one of its objects")
+        raise InvalidAuditFileError("one of its objects has a duplicate key")
     return values
 
 
@@ -174,7 +176,7 @@ def _parse_timestamp(raw: Any, seq: int) -> datetime:
     except (TypeError, ValueError):
         timestamp = None
     if timestamp is None or timestamp.tzinfo is None:
-        raise InvalidAuditFileError(f"entry {seq} has no moment")
+        raise InvalidAuditFileError(f"entry {seq} has no valid timestamp")
     return timestamp
 
 

@@ -24,6 +24,7 @@ class CalendarEvent:
     ends_at: datetime | None = None
     """None for a point in time, such as a deadline."""
     description: LazyText | None = None
+    """The event's longer text, or None if it has only a title."""
     is_canceled: bool = False
     attendee_names: tuple[str, ...] = ()
     """The names of the people concerned. Empty means everyone."""

@@ -131,7 +131,7 @@ MAX_CHARTER_DURATION: Final = timedelta(days=400)
 
 def _parse_text(value: Any) -> str:
     if not isinstance(value, str) or not value.strip():
-        raise ValueError("has to be words")
+        raise ValueError("must be text")
     return value.strip()
 
 
@@ -238,7 +238,7 @@ def parse_appeal_stage(text: str) -> AppealStage:
     """
     match = re.fullmatch(_APPEAL_STAGE, text)
     if match is None:
-        raise ValueError("is who rules, such as: the liaison with 3 people within 14 days")
+        raise ValueError("must name who decides, such as: the liaison with 3 people within 14 days")
     return AppealStage(match[1], _parse_duration(match[3]) if match[3] else None, int(match[2] or 1))
 
 

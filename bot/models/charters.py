@@ -305,7 +305,7 @@ def parse_charter(data: Mapping[str, Any], file: str) -> Charter:
     def get_text(key: str) -> str:
         value = data.get(key)
         if not isinstance(value, str) or not value.strip():
-            raise InvalidCharterError(file, key, "is needed, as words")
+            raise InvalidCharterError(file, key, "is needed, and must be text")
         return value
 
     def unwrap_value(entry: Any, key: str, name: str = "is") -> Any:
@@ -336,7 +336,7 @@ def parse_charter(data: Mapping[str, Any], file: str) -> Charter:
     if not isinstance(kinds, Mapping) or not all(isinstance(table, Mapping) for table in kinds.values()):
         raise InvalidCharterError(file, "kinds", "is a table of tables")
     if wrong := [kind for kind in kinds if not re.fullmatch(_KIND_NAME, kind)]:
-        raise InvalidCharterError(file, f"kinds.{wrong[0]}", "is a short word in small letters")
+        raise InvalidCharterError(file, f"kinds.{wrong[0]}", "must be a short lower-case word")
     charter = Charter(
         preset=get_text("preset"),
         title=get_text("title"),

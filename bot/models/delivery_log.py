@@ -1,10 +1,8 @@
 """The states of the delivery log, and the rules for when a notification is sent.
 
 The rules are pure functions of a person's schedule and a deadline. Each takes `after`, the earliest
-acceptable time,
-and returns a time that is never before it. A notification may be delayed to avoid disturbing someone, but
-never past
-its deadline. All times are timezone-aware.
+acceptable time, and returns a time that is never before it. A notification may be delayed to avoid disturbing
+someone, but never past its deadline. All times are timezone-aware.
 """
 
 from __future__ import annotations

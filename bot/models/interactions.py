@@ -181,6 +181,7 @@ class PlatformInfo:
     can_pin: bool = True
     """Whether the bot may pin messages in the channel."""
     permalink: str = ""
+    """The link to the chat message that the request is about, or ""."""
     mentions: Mapping[str, AccountRef] = field(default_factory=dict)
     """The account for each mention, keyed by its text in the request."""
     names: Mapping[AccountRef, str] = field(default_factory=dict)
@@ -445,7 +446,7 @@ DEFAULT_SUBMIT_LABEL = Text("Send")
 
 @frozen
 class Form:
-    """A response that asks for values. Its submission is a `Request` with the source `FORM` and the same `draft`."""
+    """A response that asks for values. It is submitted as a `Request` with the source `FORM` and its `draft_key`."""
 
     path: str
     title: LazyText

@@ -169,9 +169,7 @@ class Person:
     is_pending: bool = False
     """Whether their request to join this group awaits approval. Until then they have no membership."""
     is_deactivated: bool = False
-    """Whether they left the group's workspace or channel, or `lost_role`. They have no membership until they
-    return.
-    """
+    """Whether they left the group's workspace or channel, or lost its role. They have no membership meanwhile."""
     lost_role: bool = False
     default_locale: UserLocale = UserLocale()
     """The locale of their first group. It is loaded only for requests without a group."""

@@ -39,8 +39,7 @@ class DrawPick:
     """One row of the table in RFC 3797, section 6.
 
     `index` counts the picks from 1, `md5` is in upper-case hexadecimal, `divisor` is the size of the
-    remaining pool,
-    and `selected` is the chosen position in the original pool, from 1.
+    remaining pool, and `selected` is the chosen position in the original pool, from 1.
     """
 
     index: int

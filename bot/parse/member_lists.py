@@ -179,7 +179,10 @@ class PastedMemberList:
 
 
 def _join_name(first: str, name: str, last: str) -> str:
-    """Join the name columns. Beside only one of the others, "name" is the rest of the name, or all of it."""
+    """Join the first name, name and last name columns into one name.
+
+    If both first and last name are given, `name` is ignored. Otherwise it is the rest of the name, or all of it.
+    """
     if first and last:
         return last + first if _HAN.fullmatch(last + first) else f"{first} {last}"
     is_whole = (first or last) in name.split()

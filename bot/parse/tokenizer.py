@@ -1,7 +1,7 @@
 """The lexical level of a typed line: words, quoted texts, `name:value` pairs, lists and short ids.
 
 Quotes may be straight, typographic or guillemets. Within straight quotes, a backslash escapes a quote or a backslash.
-`bot.models.arguments.format_line` is the inverse of `tokenize`.
+`bot.models.arguments.format_line` is the inverse of `tokenize_line`.
 """
 
 from __future__ import annotations

@@ -171,7 +171,7 @@ class PlainMarkup:
         return catalog.format_full_date(localize_datetime(instant, locale)[0], locale.language)
 
     def render_short_date(self, date: ShortDate, locale: UserLocale) -> str:
-        """Render a short date, followed by the relative time in brackets if `show_relative` is set."""
+        """Render a short date, followed by the relative time in brackets if `shows_relative_time` is set."""
         relative = format_relative_date(date, locale) if self.show_relative else ""
         if not relative:
             return format_short_date(date, locale)
@@ -411,12 +411,12 @@ def localize_datetime(instant: datetime, locale: UserLocale) -> tuple[datetime, 
         ValueError: The datetime is naive.
     """
     if instant.tzinfo is None:
-        raise ValueError(f"a moment without a zone: {instant}")
+        raise ValueError(f"a datetime without a zone: {instant}")
     try:
         local = instant.astimezone(get_timezone(locale.timezone))
     except (KeyError, ValueError):
         # Time zones are occasionally renamed or removed. The instant is still correct in UTC.
-        log.warning("there is no zone %r", locale.timezone, extra={"action": "unknown_zone"})
+        log.warning("unknown time zone %r", locale.timezone, extra={"action": "unknown_zone"})
         return instant.astimezone(UTC), "UTC"
     return local, f"UTC{locale.timezone}" if locale.timezone[:1] in ("+", "-") else locale.timezone
 

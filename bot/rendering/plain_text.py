@@ -271,7 +271,7 @@ def drop_empty_columns(table: Table, render_line: Callable[[LazyText], str]) -> 
 def _format_counts(
     parts: Sequence[LazyText], numbers: Sequence[int], render_line: Callable[[LazyText], str]
 ) -> list[str]:
-    """Format each count with its label. Zeros are omitted unless all counts are zero."""
+    """Format each count with its category, omitting zeros unless all are zero. A single category is not named."""
     if len(parts) == 1:
         return [render_line(Text("{n}", n=numbers[0]))]
     return [

@@ -104,7 +104,10 @@ _DECODERS_BY_TAG: Final = {tag: _DECODERS.get(cls, cls) for tag, cls in _TYPES_B
 
 
 def serialize_reply(reply: Reply) -> str:
-    """Serialise a reply as ASCII JSON, using its replacement blocks if it has any."""
+    """Serialise a reply's blocks, errors and `is_user_erased` as ASCII JSON.
+
+    If the reply has `blocks_to_store_instead`, those replace its blocks.
+    """
     return _serialize(
         tuple(reply.stored_blocks or reply.blocks), reply.error_code, reply.field_errors, reply.is_user_erased
     )
@@ -115,10 +118,10 @@ def _serialize(
     reply_blocks: tuple[blocks.Block, ...],
     error_code: ErrorCode | None,
     errors: tuple[FieldError, ...],
-    is_farewell: bool,
+    is_user_erased: bool,
 ) -> str:
     packed = [_pack(reply_blocks), error_code, _pack(tuple((error.field, error.text) for error in errors))]
-    return _encode([*packed, True] if is_farewell else packed)
+    return _encode([*packed, True] if is_user_erased else packed)
 
 
 def deserialize_reply(serialized: str) -> Reply:
@@ -128,12 +131,12 @@ def deserialize_reply(serialized: str) -> Reply:
         ValueError: The text is not a serialised reply.
     """
     try:
-        packed_blocks, error_code, packed_errors, *farewell = _decode(serialized)
+        packed_blocks, error_code, packed_errors, *erased_flag = _decode(serialized)
         errors = tuple(FieldError(field, message) for field, message in _unpack(packed_errors))
         error_code = None if error_code is None else ErrorCode(error_code)
-        return Reply(_unpack(packed_blocks), error_code, errors, is_user_erased=bool(farewell))
+        return Reply(_unpack(packed_blocks), error_code, errors, is_user_erased=bool(erased_flag))
     except (LookupError, TypeError, AttributeError) as error:
-        raise ValueError(f"not a packed reply: {serialized[:80]!r}") from error
+        raise ValueError(f"not a serialised reply: {serialized[:80]!r}") from error
 
 
 def _pack(value: Any) -> Any:

@@ -168,6 +168,7 @@ def _send_liaison_request(
 
 
 def _make_liaison_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str, str]) -> FormRequired:
+    """Build the signal that opens a prefilled liaison request form."""
     group = {"group": ctx.group.name} if ctx.request.channel.is_private else {}
     return FormRequired("request ask", {**arguments, **group})
 
@@ -500,7 +501,7 @@ def _log_status_change(
     facts: Mapping[str, AuditValue] | None = None,
     **texts: Any,
 ) -> int:
-    """Write an audit entry, inform the decision that the item follows up, and return the entry's number."""
+    """Write an audit entry and return its number. If the item follows up a poll, emit `ActionItemChanged`."""
     audit_seq = audit.log_event(ctx, kind, item, facts, **texts)
     if item.poll_short_id:
         ctx.emit(ActionItemChanged(item.group_id, item.poll_short_id))

@@ -18,7 +18,10 @@ OVERDUE_JOB = "action follow"
 
 
 def mark_overdue(ctx: CommandContext[UnitOfWork], item: ActionItemView) -> None:
-    """Show an action item as overdue on the pinned card, and have its assignees reminded."""
+    """Show an action item as overdue on the pinned card, and have its assignees reminded.
+
+    The job repeats weekly. It does nothing if the item is no longer overdue or its group is closed.
+    """
     tx, now = ctx.tx, ctx.now
     people.lock_group(tx, item.group_id)
     # The item may have changed while this job waited for the lock.

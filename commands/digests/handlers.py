@@ -45,7 +45,11 @@ def on_timezone_changed(ctx: CommandContext[UnitOfWork], event: GroupTimezoneCha
 
 
 def schedule_digest(ctx: CommandContext[UnitOfWork], command: ScheduleDigest) -> Reply:
-    """Change when the coordinators' digest is sent, or turn it off."""
+    """Change when the coordinators' digest is sent, or turn it off.
+
+    The reply names the coordinators who cannot be reached. The channel's schedule is fixed, so a request to
+    change it only gets an explanation.
+    """
     tx, group, recurrence = ctx.tx, ctx.group, command.every
     # The channel's schedule is fixed, but scripts may still ask to change it.
     if command.to is DigestAudience.CHANNEL:

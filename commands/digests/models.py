@@ -42,7 +42,7 @@ class DigestContent:
     decided: DigestSection
     undecided: DigestSection
     inquorate: DigestSection
-    """Polls that missed their quorum, for coordinators. Other members find them in `undecided`."""
+    """Polls that missed their quorum, for coordinators. Other members find them in `undecided_polls`."""
     open_polls: DigestSection
     """Polls that are open for voting."""
     status_lines: tuple[tuple[LazyText, LazyText], ...]

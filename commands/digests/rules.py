@@ -14,7 +14,7 @@ WEEK = timedelta(days=7)
 
 
 def is_weekly(schedule: DigestSchedule) -> bool:
-    """Return whether a digest covers one week at a time. One that is turned off does when shown on request."""
+    """Return whether a digest is sent once a week. One that is turned off also counts as weekly."""
     if not schedule.rule:
         return True
     rule = Recurrence(schedule.rule).rrule

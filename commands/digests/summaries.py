@@ -62,7 +62,7 @@ def collect_digest(
         channel: Where the digest is read. Titles link to their cards there, or elsewhere on that platform.
         page: The page of results and open polls, counted from 0.
         is_email: Whether titles link to web pages instead of cards.
-        results: The polls to report, from `select_results`. None means all that ended after `since`.
+        results: The keys of the polls to report. None means all that ended after `since`.
     """
     context = SummaryContext(
         registry=registry,

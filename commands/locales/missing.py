@@ -41,9 +41,7 @@ def main() -> None:
     for texts, lacking in list(missing.items())[:MAX_LISTED]:
         print(f"not translated ({' '.join(lacking)}): {texts[0]}")
     if missing:
-        print(
-            f"Texts that are not translated: {len(missing)}. That is no fault. See docs/guides/translating.md."
-        )
+        print(f"Untranslated messages: {len(missing)}. This is not an error. See docs/guides/translating.md.")
     else:
         print("All texts are translated.")
 

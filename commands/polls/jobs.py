@@ -34,7 +34,8 @@ from storage.session import UnitOfWork
 def open_scheduled_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
     """Open a scheduled poll, or cancel it if it can no longer be held.
 
-    It is cancelled if the current charter forbids it, nobody could vote, or its votes could not stay secret.
+    It is cancelled if the current charter forbids it, nobody could vote, or its votes could not stay
+    secret. If the job runs too late for the deadline, the poll gets its full duration from now.
     """
     if poll.state != PollStatus.SCHEDULED:
         return
@@ -75,7 +76,10 @@ def close_due_poll(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def break_overdue_tie(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Draw lots for an election whose tie nobody has broken, so that inaction keeps nobody in office."""
+    """Break an election's still unbroken tie by a draw from a random number that the bot generates.
+
+    This ensures that inaction keeps nobody in office.
+    """
     tie = ties.find_tie(ctx.tx, poll.id)
     if tie is not None and not tie.drawn_order:
         seed = int(sha256(ctx.generate_seed().encode()).hexdigest()[:12], 16)
@@ -108,7 +112,7 @@ def plan_reminders(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def report_late_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Tell the proposer that a poll's card was posted late, unless another channel had it in time."""
+    """Mark a poll as posted late and notify its proposer, unless it was extended or has another card."""
     tx = ctx.tx
     if (
         not is_card_late(poll, ctx.now)
@@ -124,9 +128,9 @@ def report_late_card(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def finalize_cancellation(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Delete the secret votes of a cancelled poll that nobody reopened.
+    """Finish a cancellation that nobody undid: destroy secret votes, or count, store and log other votes.
 
-    Other votes are counted, so that nobody can hide a defeat by cancelling.
+    They are counted so that nobody can hide a defeat by cancelling.
     """
     tx = ctx.tx
     if poll.state != PollStatus.WITHDRAWN:

@@ -149,7 +149,7 @@ def _render_announcement(
 
 
 def render_draw_message(context: MessageContext[UnitOfWork]) -> MessageContent | None:
-    """Render the announcement of a draw. Once the draw is made, the same message shows its result."""
+    """Render the announcement of a tie-breaking draw, or its result once made. Return None without a tie."""
     poll = polls.find_in_any_group(context.tx, context.subject)
     if poll is None:
         return None
@@ -247,7 +247,7 @@ def list_reassigned_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[Inb
 
 
 def list_tie_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Yield an inbox item for each tie that the caller, as a facilitator, can break."""
+    """Yield an inbox item for each unbroken tie that the caller can break as an impartial facilitator."""
     for tie in ties.list_open_ties(ctx.tx, ctx.person_id.id, MAX_TIE_INBOX_ITEMS) if ctx.person_id.id else ():
         poll = polls.find_in_any_group(ctx.tx, tie.poll_key)
         membership = memberships.find_latest(ctx.tx, tie.group_id, ctx.person_id.id or 0)
@@ -258,7 +258,10 @@ def list_tie_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]
 
 
 def list_failure_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Yield an inbox item for each recent result that could not be carried out, with the reason and remedy."""
+    """Yield an inbox item for each recent poll result that could not be carried out, with reason and remedy.
+
+    Only the proposer gets it or, if they have left, the coordinators.
+    """
     tx, person_id = ctx.tx, ctx.person_id.id
     for poll in (
         binding_polls.list_failed_since(tx, person_id, ctx.now - FAILURE_INBOX_PERIOD) if person_id else ()

@@ -190,7 +190,10 @@ def can_repeat(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool:
 
 
 def list_manage_buttons(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Button, ...]:
-    """List a button for each management command that the caller can currently run on a poll."""
+    """List a button for each management command that the caller can currently run on a poll.
+
+    For a closed poll without a purpose, a button to ask again or to ask the members comes first.
+    """
     if not is_poll_manager(ctx, poll):
         return ()
     buttons = []
@@ -238,7 +241,7 @@ def require_can_reword(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def require_can_extend(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller may extend an open poll, which is possible once."""
+    """Check that the caller may extend a poll: it is open, not an item or an office vote, and not yet extended."""
     require_open(poll, ctx.now)
     require_top_level(poll)
     require_can_manage(ctx, poll)
@@ -258,7 +261,10 @@ def require_can_close(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def _require_time_after_recount(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Stop a coordinator from reading a secret vote in the result by taking out the others and closing at once."""
+    """Check that a day has passed since voters were removed from a secret poll.
+
+    Otherwise a coordinator could learn someone's vote by removing the others and closing at once.
+    """
     recount = audit.find_latest_of_kind(ctx.tx, poll.group_id, poll.short_id, "poll.recounted")
     if recount is not None and ctx.now < (until := recount.created_at + TIME_AFTER_RECOUNT):
         text = Text(
@@ -440,7 +446,7 @@ def require_can_remind(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def require_can_reassign(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Check that the caller can pass a poll to another facilitator."""
+    """Check that the caller may manage a scheduled or open poll, and that it is not about an office."""
     require_can_edit(ctx, poll)
     require_not_about_office(poll)
 

@@ -80,11 +80,11 @@ def add_reminder(ctx: CommandContext[UnitOfWork], command: AddReminder) -> Reply
 
     values: dict[str, Any] = {
         "text": command.text,
-        "for_group": for_group,
+        "is_for_group": for_group,
         "recurrence": schedule.recurrence.rule if schedule.recurrence else "",
         "recurrence_text": command.when if schedule.recurrence else "",
         "timezone": timezone,
-        "anchor": schedule.due_at,
+        "series_starts_at": schedule.due_at,
         "due_at": schedule.due_at,
     }
     if existing is not None:
@@ -216,7 +216,7 @@ def _make_undo_buttons(
     previous_due_at: datetime | None,
     audit_seq: int = 0,
 ) -> tuple[Button, ...]:
-    """Build the Undo button, with the values that `restore_reminder` needs."""
+    """Build the Undo button, with the values that `undo_snooze_or_cancellation` needs."""
     return make_undo_buttons(
         ctx, command, reminder=reminder.key, due=previous_due_at, now=reminder.due_at, seq=audit_seq
     )

@@ -79,7 +79,10 @@ class _CommandContext(Protocol):
 def add_change_notice(
     ctx: _CommandContext, seq: int, title: str, person_ids: Iterable[int], buttons: str = ""
 ) -> None:
-    """Notify people, except the caller, of the audit entry `seq` in the caller's group."""
+    """Store a notice of the audit entry `seq` for each person except the caller, and wake their planners.
+
+    The group's expired notices are deleted at the same time.
+    """
     others = sorted({person_id for person_id in person_ids if person_id != ctx.person_id.id})
     if not others:
         return
@@ -125,7 +128,9 @@ def list_change_notices(session: Session, person_id: int, since: datetime, limit
         for field in ("reason", "ruling", "note")
     )
     reason = sa.func.coalesce(*(sa.func.nullif(text, "") for text in texts), "").label("reason")
-    name = sa.func.coalesce(name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor), "").label("actor_name")
+    name = sa.func.coalesce(name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor_number), "").label(
+        "actor_name"
+    )
     own = (
         CHANGE_NOTICE.c.entity_key,
         CHANGE_NOTICE.c.group_id,

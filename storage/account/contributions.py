@@ -37,7 +37,7 @@ def _concerns(group_id: int, number: int) -> sa.ColumnElement[bool]:
     # Quotes within typed text are escaped, so this matches only the fact itself.
     fact = f'"participant":{number}'
     is_about = AUDIT_ENTRY.c.body.contains(fact + ",") | AUDIT_ENTRY.c.body.contains(fact + "}")
-    return (AUDIT_ENTRY.c.group_id == group_id) & ((AUDIT_ENTRY.c.actor == number) | is_about)
+    return (AUDIT_ENTRY.c.group_id == group_id) & ((AUDIT_ENTRY.c.actor_number == number) | is_about)
 
 
 def select_subjects(group_id: int, number: int) -> sa.Select[str]:
@@ -88,7 +88,10 @@ def list_participant_entries(session: Session, group_id: int, number: int) -> li
 
 
 def erase_contributions(session: Session, group_id: int, number: int) -> None:
-    """Delete a participant's personal values and their salts, except `OFFICIAL_FIELDS`. The hash chain stays valid."""
+    """Delete a participant's personal values and their salts, except `ERASURE_EXEMPT_FIELDS`.
+
+    The hash chain stays valid.
+    """
     erased = (
         value for value in iter_contributions(session, group_id, number) if value.field not in OFFICIAL_FIELDS
     )

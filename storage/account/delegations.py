@@ -57,7 +57,7 @@ def list_own_accounts(session: Session, person_id: int) -> list[AccountRef]:
 
 
 def revoke_delegations(session: Session, person_id: int, now: datetime) -> None:
-    """End the links, codes and sessions that coordinators have issued for a person."""
+    """Revoke the links and sessions of a person's delegated accounts, and delete the person's link code."""
     for account in linking.list_accounts(session, person_id):
         if is_delegated(session, account):
             revocations.revoke_account(session, account, now)

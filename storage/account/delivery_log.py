@@ -95,14 +95,14 @@ class Notification:
     id: int | None = None
 
     def as_queued(self, message_subject: str, address: str, now: datetime) -> Self:
-        """Return it as carried by an outbox message. If that is late, the reason becomes downtime."""
+        """Return a copy that is queued in an outbox message. If that is late, its reason becomes downtime."""
         reason = DeliveryReason.DOWNTIME if now - self.send_at > LATE_AFTER else self.reason
         return replace(
             self, state=DeliveryState.QUEUED, message_subject=message_subject, address=address, reason=reason
         )
 
     def as_dropped(self, reason: DeliveryReason) -> Self:
-        """Return it as given up without an attempt."""
+        """Return a copy that is dropped, without an attempt, for the given reason."""
         return replace(self, state=DeliveryState.DROPPED, reason=reason)
 
 
@@ -181,7 +181,7 @@ def mark_sent(
 def mark_failed(
     session: Session, message_subject: str, address: str, reason: DeliveryReason, now: datetime
 ) -> None:
-    """Record that a message was given up."""
+    """Mark the unsent entries of an outbox message as failed, and their items as undelivered."""
     _fail(session, _list_unsent(session, message_subject, address), reason, now)
 
 
@@ -194,7 +194,7 @@ def delete_for_person(session: Session, person_id: int) -> None:
 
 
 def mark_bounced(session: Session, address: str, written_at: datetime, now: datetime) -> None:
-    """Record that an email bounced after the mail server had accepted it."""
+    """Mark the entries sent to an address just after `written_at` as bounced, and their items as undelivered."""
     query = _ENTRIES.where(
         NOTIFICATION.c.address == address,
         NOTIFICATION.c.state == DeliveryState.SENT,
@@ -248,12 +248,12 @@ _PLANNED = _ENTRIES.where(
 
 
 def list_planned(session: Session, person_id: int) -> list[Notification]:
-    """List the entries that a person's planner is holding."""
+    """List a person's held entries, except those for reminders that they requested."""
     return [_make_notification(row) for row in session.exec(_PLANNED, params={"person_id": person_id})]
 
 
 def find_held(session: Session, entity_key: str) -> Notification | None:
-    """Return the entry for the next occurrence of a requested reminder."""
+    """Return the held entry for an entity, such as the next occurrence of a reminder, or None."""
     row = session.exec(_ENTRIES.where(NOTIFICATION.c.entity_key == entity_key, _IS_HELD)).first()
     return _make_notification(row) if row else None
 
@@ -319,7 +319,7 @@ def list_log_entries(session: Session, since: datetime) -> list[DeliveryLogEntry
 
 @frozen(kw_only=True)
 class WakeBatch:
-    """People whose planners are to be woken. Its JSON is the subject of a job."""
+    """People whose notification planners are to be woken. Its JSON is the subject of a job."""
 
     person_ids: Sequence[int] = ()
     email_members_of: int | None = None
@@ -332,7 +332,7 @@ class WakeBatch:
 
     @classmethod
     def parse(cls, text: str) -> Self:
-        """Read what `str()` wrote."""
+        """Parse a batch from the JSON subject of its job."""
         return cls(**json.loads(text))
 
 
@@ -382,7 +382,7 @@ def wake_batch(session: Session, batch: WakeBatch, due_at: datetime) -> None:
 def wake_participants(
     session: Session, group_id: int, participants: Iterable[int], due_at: datetime, *, urgent: bool = False
 ) -> None:
-    """Wake members by their participant numbers. Those who have left are skipped."""
+    """Schedule the notification planners of participants, given by number. Those who have left are skipped."""
     numbers = set(participants)
     if len(numbers) > WAKE_BATCH_SIZE:
         ids = [person_id for number, person_id in _list_members(session, group_id) if number in numbers]
@@ -392,12 +392,12 @@ def wake_participants(
 
 
 def wake_members(session: Session, group_id: int, due_at: datetime) -> None:
-    """Wake all members of a group."""
+    """Schedule the notification planners of all current members of a group."""
     wake_planners(session, (person_id for _, person_id in _list_members(session, group_id)), due_at)
 
 
 def wake_coordinators(session: Session, group_id: int, due_at: datetime, *, urgent: bool = False) -> None:
-    """Wake the coordinators of a group."""
+    """Schedule the notification planners of a group's coordinators."""
     wake_planners(
         session,
         (member.person_id for member in memberships.list_coordinators(session, group_id)),
@@ -407,7 +407,7 @@ def wake_coordinators(session: Session, group_id: int, due_at: datetime, *, urge
 
 
 def wake_email_members(session: Session, group_id: int, due_at: datetime) -> None:
-    """Wake the members without a chat, because a channel is told something at `due_at`. A job looks up who they are."""
+    """Schedule a job that wakes the planners of a group's email-only members, if it may have any."""
     # Any large group is assumed to have some, because making sure would take too long.
     is_candidate = (MEMBERSHIP.c.number > WAKE_BATCH_SIZE) | (IS_ACTIVE & IS_EMAIL_ONLY)
     query = sa.select(MEMBERSHIP.c.id).where(MEMBERSHIP.c.group_id == group_id, is_candidate).limit(1)

@@ -101,7 +101,9 @@ def _erase_rows(session: Session, table: sa.Table, person_id: int) -> None:
     """Delete a person's rows of a table, with their jobs, and empty the personal texts of rows that are kept."""
     references = list_person_columns(table)
     if deleted := [
-        refers_to_person(column, person_id) for column in references if not column.info["personal"].kept
+        refers_to_person(column, person_id)
+        for column in references
+        if not column.info["personal"].survives_erasure
     ]:
         if "key" in table.c:
             keys = sa.select(table.c.key).where(sa.or_(*deleted))
@@ -120,7 +122,9 @@ def _erase_results(session: Session, group_id: int, number: int) -> None:
     theirs = (
         sa.exists()
         .where(
-            AUDIT_ENTRY.c.group_id == group_id, AUDIT_ENTRY.c.actor == number, AUDIT_ENTRY.c.subject == action
+            AUDIT_ENTRY.c.group_id == group_id,
+            AUDIT_ENTRY.c.actor_number == number,
+            AUDIT_ENTRY.c.subject == action,
         )
         .where(has_value, PERSONAL_VALUE.c.value == ACTION_ITEM.c.result)
     )

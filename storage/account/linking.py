@@ -43,7 +43,7 @@ class LinkAttempt(Model, table=True):
 
 
 class LinkedAccountRow(Model, table=True):
-    """An account that was linked with the code of the account `issuer`. `name` is its person's former name."""
+    """An account that was linked with a code from `issuer_account`. `name` is its person's former name."""
 
     __tablename__ = "linked_account"
 
@@ -137,7 +137,7 @@ def set_failed_attempts(session: Session, account: AccountRef, failures: int, no
     """Record that an account has entered `failures` consecutive wrong codes."""
     session.exec(
         upsert(session, LinkAttempt),
-        params={"account": str(account), "failures": failures, "attempted_at": now},
+        params={"account": str(account), "failure_count": failures, "attempted_at": now},
     )
 
 
@@ -209,5 +209,7 @@ def redirect_messages(session: Session, person_id: int, account: AccountRef, not
     session.wakes_scheduler = True
     if others:
         session.exec(
-            pending.values(address=str(target), platform=target.platform, not_before=not_before, attempts=0)
+            pending.values(
+                address=str(target), platform=target.platform, not_before=not_before, attempt_count=0
+            )
         )

@@ -166,7 +166,10 @@ def unlink_account(session: Session, person_id: int, linked: LinkedAccount, now:
 
 
 def _merge_into(session: Session, first_id: int, second_id: int) -> None:
-    """Move the second person's memberships to the first, and delete the second, who must have no account left."""
+    """Move the second person's memberships to the first, and delete the second with their settings.
+
+    The second person must have no account left.
+    """
     session.exec(
         sa.update(MembershipRow).where(col(MembershipRow.person_id) == second_id).values(person_id=first_id)
     )

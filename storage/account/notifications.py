@@ -166,7 +166,9 @@ NOTIFICATION_SETTINGS, NOTIFIED_ITEM = get_table(NotificationSettingsRow), get_t
 @cache  # Votes and planner jobs run it, so it is built once.
 def _select_settings(opt_in_platforms: tuple[str, ...]) -> sa.Select[*tuple[Any, ...]]:
     # An invited person who has not joined anywhere gets nothing but the invitation, unless they opt in.
-    invitation = sa.select(sa.func.min(MEMBERSHIP.c.invitation)).where(MEMBERSHIP.c.person_id == PERSON.c.id)
+    invitation = sa.select(sa.func.min(MEMBERSHIP.c.invitation_status)).where(
+        MEMBERSHIP.c.person_id == PERSON.c.id
+    )
     is_member = sa.exists().where(MEMBERSHIP.c.person_id == PERSON.c.id, IS_CURRENT).correlate(PERSON)
     has_opted_in = (sa.func.coalesce(NOTIFICATION_SETTINGS.c.frequency, "") != "") & is_member
     has_joined = (sa.func.coalesce(invitation.correlate(PERSON).scalar_subquery(), "") == "") | has_opted_in
@@ -180,9 +182,9 @@ def _select_settings(opt_in_platforms: tuple[str, ...]) -> sa.Select[*tuple[Any,
     )
     stored = (
         NOTIFICATION_SETTINGS.c.frequency,
-        NOTIFICATION_SETTINGS.c.hour,
+        NOTIFICATION_SETTINGS.c.delivery_hour,
         NOTIFICATION_SETTINGS.c.quiet_days,
-        NOTIFICATION_SETTINGS.c.was_asked,
+        NOTIFICATION_SETTINGS.c.was_asked_to_opt_in,
         NOTIFICATION_SETTINGS.c.notified_at,
         NOTIFICATION_SETTINGS.c.refused_at,
         NOTIFICATION_SETTINGS.c.is_first_message,
@@ -274,7 +276,7 @@ def list_bouncing_members(session: Session, group_id: int) -> list[tuple[int, st
 
 
 def count_refused_invitations(session: Session, group_id: int) -> int:
-    """Count those of `list_bouncing_members` who were invited."""
+    """Count a group's invited email-only members whose address bounces."""
     refused = WAS_INVITED, IS_EMAIL_ONLY, _has_refused(MEMBERSHIP.c.person_id)
     query = sa.select(sa.func.count()).where(MEMBERSHIP.c.group_id == group_id, IS_CURRENT, *refused)
     return session.scalars(query).one()
@@ -285,7 +287,7 @@ _HAS_STOPPED_EMAIL = sa.exists().where(
     NOTIFICATION_SETTINGS.c.refused_at.is_not(None)
     | (NOTIFICATION_SETTINGS.c.frequency == NotificationFrequency.CHANNEL.value),
 )
-_IS_INVITED = MEMBERSHIP.c.invitation != ""
+_IS_INVITED = MEMBERSHIP.c.invitation_status != ""
 IS_UNREACHABLE: Final = (_IS_INVITED | _HAS_STOPPED_EMAIL) & IS_EMAIL_ONLY
 """Members without a chat who have not accepted their invitation, have turned emails off, or whose address bounces."""
 
@@ -310,9 +312,9 @@ def _to_columns(settings: NotificationSettings) -> dict[str, object]:
     return {
         "person_id": settings.person_id,
         "frequency": schedule.frequency if settings.has_chosen else "",
-        "hour": schedule.hour,
+        "delivery_hour": schedule.hour,
         "quiet_days": "".join(map(str, sorted(schedule.quiet_days))),
-        "was_asked": settings.was_asked,
+        "was_asked_to_opt_in": settings.was_asked,
         "notified_at": settings.notified_at,
         "refused_at": settings.refused_at,
         "is_first_message": settings.is_first_message,
@@ -320,7 +322,7 @@ def _to_columns(settings: NotificationSettings) -> dict[str, object]:
 
 
 def enable_for_invitee(session: Session, person_id: int) -> None:
-    """Start sending messages to an invited person, whom the group still sees as invited."""
+    """Opt in an invited person who gets no messages yet, by storing their default schedule as chosen."""
     settings = find_settings(session, person_id)
     if settings is not None and settings.account is None:
         save_settings(session, replace(settings, has_chosen=True))
@@ -385,7 +387,7 @@ class NotifiedItem:
 _ITEM_FIELDS: Final = tuple(field.name for field in fields(NotifiedItem))
 _ITEMS = select(NotifiedItemRow).execution_options(
     populate_existing=True
-)  # `save_notified` bypasses loaded rows.
+)  # `save_notified_item` bypasses loaded rows.
 
 
 def _list_items(
@@ -399,7 +401,7 @@ _ITEMS_OF_PERSON = _ITEMS.where(NotifiedItemRow.person_id == sa.bindparam("perso
 
 
 def list_notified(session: Session, person_id: int) -> list[NotifiedItem]:
-    """List everything that a person may still remember."""
+    """List the stored items of which a person has been notified."""
     return _list_items(session, _ITEMS_OF_PERSON, person_id=person_id)
 
 
@@ -429,7 +431,7 @@ def list_notified_person_ids(session: Session, group_id: int, entity_key: str, s
 
 
 def save_notified(session: Session, person_id: int, item: NotifiedItem) -> None:
-    """Remember a notification, in place of any earlier one about the same thing."""
+    """Store a notified item, replacing any earlier one for the same person and entity."""
     columns = {name: getattr(item, name) for name in _ITEM_FIELDS}
     session.exec(upsert(session, NotifiedItemRow), params={"person_id": person_id, **columns})
 
@@ -446,12 +448,15 @@ _HAS_CARD = sa.exists().where(outbox.OUTBOX.c.subject == NOTIFIED_ITEM.c.message
 _CLOSE_ITEMS = (
     sa.update(NOTIFIED_ITEM)
     .where(_IS_OWN_ITEM, NOTIFIED_ITEM.c.position.is_not(None), ~_HAS_CARD)
-    .values(position=None, replacement="")
+    .values(position=None, replacement_text="")
 )
 
 
 def start_daily_message(session: Session, settings: NotificationSettings, now: datetime) -> None:
-    """Record that a daily message is queued, and stop editing earlier ones. Those that are still queued remain so."""
+    """Record that a daily message is queued, stop editing earlier ones, and delete the person's expired items.
+
+    Earlier messages that are still queued remain so.
+    """
     person = {"person": settings.person_id}
     if settings.notified_at is None:  # Otherwise the row exists.
         session.exec(
@@ -501,5 +506,5 @@ def mark_undelivered(session: Session, person_id: int, entity_key: str, failed_m
 
 
 def set_replacement(session: Session, person_id: int, entity_key: str, replacement: str) -> None:
-    """Show a packed text in place of an item that has been dealt with."""
-    session.exec(_update_item(person_id, entity_key).values(replacement=replacement))
+    """Store the packed text that the daily message shows in place of an item that has been dealt with."""
+    session.exec(_update_item(person_id, entity_key).values(replacement_text=replacement))

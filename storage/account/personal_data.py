@@ -150,7 +150,7 @@ def list_participations(session: Session, person_id: int) -> list[Participation]
 
 
 def get_private_address(account: AccountRef) -> str:
-    """Return the address of the private conversation with an account."""
+    """Return the outbox address of the private conversation with an account."""
     return str(ChannelRef.private(account))
 
 
@@ -161,7 +161,7 @@ def export_personal_data(session: Session, person_id: int) -> Iterator[ExportedR
     """Yield everything that is stored about a person, table by table."""
     for table in sorted(metadata.sorted_tables, key=lambda table: table is not PERSON):
         if columns := list_person_columns(table):
-            title = columns[0].info["personal"].title
+            title = columns[0].info["personal"].export_title
             for row in session.exec(_select_exported(table, person_id)).mappings().all():
                 yield _make_exported_row(table.name, title, dict(row))
     for participation in list_participations(session, person_id):

@@ -40,7 +40,7 @@ class RetentionCountdown(Model, table=True):
 RETENTION_COUNTDOWN = get_table(RetentionCountdown)
 INBOX_QUERY = sa.select(RETENTION_COUNTDOWN.c.person_id).where(
     RETENTION_COUNTDOWN.c.person_id == sa.bindparam("person", type_=sa.Integer),
-    ~RETENTION_COUNTDOWN.c.is_kept,
+    ~RETENTION_COUNTDOWN.c.is_keep_requested,
 )
 """The inbox query for the person's running countdown."""
 
@@ -67,7 +67,7 @@ def find_countdown(session: Session, person_id: int) -> RetentionCountdown | Non
 
 
 def list_running_countdowns(session: Session) -> list[RetentionCountdown]:
-    """List the running countdowns."""
+    """List all erasure countdowns on this server, without the requests to keep data."""
     return list(session.exec(select(RetentionCountdown).where(~col(RetentionCountdown.is_kept))))
 
 
@@ -79,7 +79,7 @@ def list_warned_members(session: Session, group_id: int, started_at: datetime) -
         .where(
             MEMBERSHIP.c.group_id == group_id,
             RETENTION_COUNTDOWN.c.started_at == started_at,
-            ~RETENTION_COUNTDOWN.c.is_kept,
+            ~RETENTION_COUNTDOWN.c.is_keep_requested,
         )
     )
     return [(person_id, name) for person_id, name in session.exec(query).all()]
@@ -99,12 +99,12 @@ def _select_idle(since: datetime) -> sa.Select[int]:
     acted = sa.exists().where(
         theirs,
         AUDIT_ENTRY.c.group_id == MEMBERSHIP.c.group_id,
-        AUDIT_ENTRY.c.actor == MEMBERSHIP.c.number,
+        AUDIT_ENTRY.c.actor_number == MEMBERSHIP.c.number,
         AUDIT_ENTRY.c.created_at > since,
     )
     kept = sa.exists().where(
         RETENTION_COUNTDOWN.c.person_id == PERSON.c.id,
-        RETENTION_COUNTDOWN.c.is_kept,
+        RETENTION_COUNTDOWN.c.is_keep_requested,
         RETENTION_COUNTDOWN.c.started_at > since,
     )
     is_old = PERSON.c.name != "", PERSON.c.created_at <= since
@@ -119,7 +119,7 @@ def is_idle(session: Session, person_id: int, since: datetime) -> bool:
 def list_person_ids_to_warn(session: Session, since: datetime, limit: int) -> list[int]:
     """List the ids of up to `limit` people who have been inactive since a given time and have no countdown yet."""
     has_countdown = sa.exists().where(
-        RETENTION_COUNTDOWN.c.person_id == PERSON.c.id, ~RETENTION_COUNTDOWN.c.is_kept
+        RETENTION_COUNTDOWN.c.person_id == PERSON.c.id, ~RETENTION_COUNTDOWN.c.is_keep_requested
     )
     query = _select_idle(since).where(~has_countdown).order_by(PERSON.c.id).limit(limit)
     return list(session.scalars(query))

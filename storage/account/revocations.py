@@ -15,9 +15,9 @@ _EVERYONE: Final = "*"
 
 
 class Revocation(Model, table=True):
-    """Links, and possibly sessions, that were issued up to `revoked_at` are invalid.
+    """A revocation of the links, and possibly the sessions, that were issued up to `revoked_at`.
 
-    `subject` is the hash of an account, because the row must outlive the erasure of that account.
+    It names the account by its hash, or everyone by "*", because the row must outlive the erasure of that account.
     """
 
     __tablename__ = "revocation"
@@ -40,7 +40,7 @@ def revoke_account(
     """End the links of an account, and by default its sessions and calendar subscriptions."""
     session.exec(
         upsert(session, Revocation),
-        params={"subject": _hash(account), "includes_sessions": includes_sessions, "revoked_at": now},
+        params={"account_hash": _hash(account), "includes_sessions": includes_sessions, "revoked_at": now},
     )
 
 
@@ -48,7 +48,7 @@ def revoke_all(session: Session, now: datetime) -> None:
     """End all links, sessions and calendar subscriptions on this server."""
     session.exec(
         upsert(session, Revocation),
-        params={"subject": _EVERYONE, "includes_sessions": True, "revoked_at": now},
+        params={"account_hash": _EVERYONE, "includes_sessions": True, "revoked_at": now},
     )
 
 

@@ -144,12 +144,17 @@ def set_poll_charter(session: Session, poll_id: int, charter_id: int, kind: str,
     """
     session.exec(
         upsert(session, PollCharterRow),
-        params={"poll_id": poll_id, "charter_id": charter_id, "kind": kind, "applies": applies},
+        params={
+            "poll_id": poll_id,
+            "charter_id": charter_id,
+            "poll_kind": kind,
+            "is_binding_on_poll": applies,
+        },
     )
 
 
 _OF_POLL = (
-    sa.select(CHARTER.c.version, CHARTER.c.rules, POLL_CHARTER.c.kind, POLL_CHARTER.c.applies)
+    sa.select(CHARTER.c.version, CHARTER.c.rules, POLL_CHARTER.c.poll_kind, POLL_CHARTER.c.is_binding_on_poll)
     .join(CHARTER, CHARTER.c.id == POLL_CHARTER.c.charter_id)
     .where(POLL_CHARTER.c.poll_id == select_roll_poll_id(sa.bindparam("poll_id")))
 )

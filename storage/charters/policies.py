@@ -116,7 +116,7 @@ INBOX_QUERY = select_in_own_groups(STATEMENT_REQUEST, STATEMENT_REQUEST.c.partic
 
 def request_statement(session: Session, group_id: int, participant: int, now: datetime) -> None:
     """Ask a member for their statement, replacing any open request."""
-    request = {"group_id": group_id, "participant": participant, "since": now}
+    request = {"group_id": group_id, "participant": participant, "requested_at": now}
     session.exec(upsert(session, StatementRequestRow), params=request)
 
 
@@ -134,7 +134,7 @@ def list_statement_requests(session: Session, person_id: int) -> list[StatementR
         sa.select(
             STATEMENT_REQUEST.c.group_id,
             STATEMENT_REQUEST.c.participant,
-            STATEMENT_REQUEST.c.since,
+            STATEMENT_REQUEST.c.requested_at,
             GROUP.c.member_question,
         )
         .join_from(MEMBERSHIP, STATEMENT_REQUEST, is_addressee)

@@ -33,11 +33,11 @@ def create_backup(
     if path is None:
         raise StorageError(
             StorageErrorKind.FOREIGN,
-            "This is a PostgreSQL database. Its own tool makes copies: pg_dump --format=custom",
+            "This is a PostgreSQL database. Back it up with: pg_dump --format=custom",
         )
     if not path.exists():
         raise StorageError(
-            StorageErrorKind.UNREACHABLE, f"There is no database at {path}, so there is nothing to copy."
+            StorageErrorKind.UNREACHABLE, f"There is no database at {path}, so there is nothing to back up."
         )
     partial_file = destination.with_name(f"{destination.name}.part")
     partial_file.unlink(missing_ok=True)
@@ -58,7 +58,8 @@ def create_backup(
             check_result = target.execute("PRAGMA quick_check(1)").fetchone()[0]
             if check_result != "ok":
                 raise StorageError(
-                    StorageErrorKind.DAMAGED, f"The copy is not whole, so it was thrown away: {check_result}"
+                    StorageErrorKind.DAMAGED,
+                    f"The backup failed its integrity check and was deleted: {check_result}",
                 )
             (group_count,) = target.execute('SELECT count(*) FROM "group"').fetchone()
         partial_file.replace(destination)

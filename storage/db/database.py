@@ -64,14 +64,14 @@ class Database:
         except (ArgumentError, NoSuchModuleError) as error:
             raise StorageError(
                 StorageErrorKind.UNREACHABLE,
-                "The database URL cannot be read. Write sqlite:///FILE or postgresql+psycopg://USER@HOST/NAME.",
+                "The database URL cannot be read. Use sqlite:///FILE or postgresql+psycopg://USER@HOST/NAME.",
             ) from error
         self.dialect = self.engine.dialect
         self.is_sqlite = self.dialect.name == "sqlite"
         if self.is_sqlite and sqlite3.sqlite_version_info < MIN_SQLITE_VERSION:
             raise StorageError(
                 StorageErrorKind.UNREACHABLE,
-                f"SQLite {sqlite3.sqlite_version} is too old. Use a Python that brings 3.35 or newer.",
+                f"SQLite {sqlite3.sqlite_version} is too old. Use a Python that includes SQLite 3.35 or newer.",
             )
         self._lock: IO[str] | None = None
         self._engines: dict[bool, sa.Engine] = {}
@@ -186,8 +186,8 @@ class Database:
             require_supported_version(version)
             raise StorageError(
                 StorageErrorKind.OLDER,
-                f"This database is of an older version ({version}, ours is {head})."
-                " Bring it to ours with: convenor migrate",
+                f"This database is of an older version ({version}, expected {head})."
+                " Upgrade it with: convenor migrate",
             )
 
     def create_plugin_tables(self) -> None:
@@ -251,8 +251,8 @@ def require_supported_version(version: str) -> None:
     if version > head:
         raise StorageError(
             StorageErrorKind.NEWER,
-            f"This database was made by a newer Convenor (its version is {version}, ours is {head})."
-            " Update Convenor, or use a copy of the database from before.",
+            f"This database was made by a newer Convenor (its version is {version}, expected {head})."
+            " Update Convenor, or restore an earlier backup.",
         )
     if version < _list_versions()[0]:
         raise StorageError(
@@ -300,7 +300,7 @@ def _lock_file(path: Path) -> IO[str]:
     except FileNotFoundError as error:
         raise StorageError(
             StorageErrorKind.UNREACHABLE,
-            f"The folder {path.parent} for the database does not exist. Make it, or set CONVENOR_DATABASE_URL.",
+            f"The folder {path.parent} for the database does not exist. Create it, or set CONVENOR_DATABASE_URL.",
         ) from error
     except OSError as error:
         raise StorageError(

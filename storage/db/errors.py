@@ -69,7 +69,7 @@ _KNOWN_ERRORS = (
     (
         ("disk i/o error",),
         StorageErrorKind.FAILING,
-        "The disk refuses to write the database. Look at the disk and at this user's quota. What was accepted is safe.",
+        "A disk error prevented writing. Check the disk and this user's quota. Committed data is safe.",
     ),
     (
         ("malformed", "not a database", "file is encrypted"),
@@ -101,7 +101,7 @@ def to_storage_error(error: BaseException) -> StorageError | None:
     ):
         return StorageError(
             StorageErrorKind.UNREACHABLE,
-            "The PostgreSQL server cannot be reached. Check that it runs, and the database URL.",
+            "The PostgreSQL server cannot be reached. Check that it is running, and check the database URL.",
         )
     return None
 

@@ -41,17 +41,17 @@ def check_database(database: Database, now: datetime) -> Iterator[CheckResult]:
             yield CheckResult(
                 "database",
                 f"the folder {path.parent} does not exist",
-                "Make it, or set CONVENOR_DATABASE_URL.",
+                "Create it, or set CONVENOR_DATABASE_URL.",
             )
             return
         yield _check_disk_space(database)
         if not path.exists():
-            yield CheckResult("database", f"{path} will be made at the first start")
+            yield CheckResult("database", f"{path} will be created at the first start")
             return
     try:
         version, head = database.read_version(), get_head_version()
         if version is None:
-            yield CheckResult("database", "empty; its tables will be made at the first start")
+            yield CheckResult("database", "empty; its tables will be created at the first start")
             return
         yield _check_version(version, head)
         if database.is_sqlite:
@@ -99,7 +99,7 @@ def check_secret_key(database: Database, secret: str | None) -> Iterator[CheckRe
             "Put the earlier CONVENOR_SECRET_KEY back, from your copy of the file .env.",
         )
     elif values:
-        yield CheckResult("secret key", "it opens all stored addresses and tokens")
+        yield CheckResult("secret key", "it decrypts all stored addresses and tokens")
 
 
 def _fetch_if_readable(database: Database, query: sa.Executable) -> Sequence[Sequence[Any]]:
@@ -119,19 +119,17 @@ def _check_disk_space(database: Database) -> CheckResult:
     free = shutil.disk_usage(database.path.parent).free
     space = f"{free // 2**20:,} MiB are free"
     return CheckResult(
-        "disk", space, "" if free >= MIN_FREE_BYTES else "Free some space: 100 MiB are the least to run with."
+        "disk", space, "" if free >= MIN_FREE_BYTES else "Free some space: at least 100 MiB are required."
     )
 
 
 def _check_version(version: str, head: str) -> CheckResult:
-    difference = f"its version is {version}, ours is {head}"
+    difference = f"its version is {version}, expected {head}"
     if version < head:
         return CheckResult("version", difference, "Run: convenor migrate")
     if version > head:
-        return CheckResult(
-            "version", difference, "Update Convenor, or use a copy of the database from before."
-        )
-    return CheckResult("version", f"{version}, which is ours")
+        return CheckResult("version", difference, "Update Convenor, or restore an earlier backup.")
+    return CheckResult("version", f"{version}, which is current")
 
 
 def _check_sqlite_file(database: Database) -> Iterator[CheckResult]:
@@ -162,7 +160,7 @@ def _check_integrity(connection: sqlite3.Connection) -> CheckResult:
         return CheckResult(
             "contents", problem, "Stop Convenor, keep a copy of the file, and restore the last backup."
         )
-    return CheckResult("contents", "every page and every reference is whole")
+    return CheckResult("contents", "all pages and foreign keys are intact")
 
 
 def _check_contents(database: Database, now: datetime) -> Iterator[CheckResult]:
@@ -170,7 +168,7 @@ def _check_contents(database: Database, now: datetime) -> Iterator[CheckResult]:
     if missing := _list_missing_columns(database):
         yield CheckResult(
             "tables",
-            f"this version misses {', '.join(missing[:3])}",
+            f"the schema lacks {', '.join(missing[:3])}",
             "Use the Convenor that made this database, or restore a copy.",
         )
         return
@@ -178,8 +176,8 @@ def _check_contents(database: Database, now: datetime) -> Iterator[CheckResult]:
     if last is not None and last > now + MAX_CLOCK_SKEW:
         yield CheckResult(
             "clock",
-            f"the last entry was written at {last:%Y-%m-%d %H:%M} UTC, which is still to come",
-            "Set this machine's clock. If time was tried out here with /time, start with another database.",
+            f"the last entry was written at {last:%Y-%m-%d %H:%M} UTC, which is in the future",
+            "Set this machine's clock. If /time was used on this database, start with a new one.",
         )
     with translate_errors(), database.engine.connect() as connection:
         yield from _check_outbox(connection)
@@ -194,7 +192,7 @@ def _check_outbox(connection: sa.Connection) -> Iterator[CheckResult]:
         yield CheckResult(
             address_prefix.rstrip(":/"),
             f"takes no messages since {since:%Y-%m-%d %H:%M} UTC: {reason}",
-            "They wait, and are posted when it answers. See below whether it accepts our token.",
+            "Messages are queued until it responds. See below whether it accepts our token.",
         )
     states = sa.select(OUTBOX.c.state, sa.func.count()).group_by(OUTBOX.c.state)
     counts: dict[str, int] = {row.state: row[1] for row in connection.execute(states)}

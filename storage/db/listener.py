@@ -85,4 +85,4 @@ class NotificationListener:
         try:
             self._loop.call_soon_threadsafe(self._callback, backend_pid)
         except RuntimeError:  # The event loop is closed.
-            log.debug("nobody listens", extra={"action": "listener_alone"})
+            log.debug("notification dropped: the event loop is closed", extra={"action": "listener_alone"})

@@ -25,9 +25,9 @@ _TEMP_TABLE_PREFIX = "_alembic_tmp_"
 
 @frozen
 class MigrationResult:
-    """The versions before and after a migration, and its backup.
+    """The schema versions before and after a migration, and its backup.
 
-    `before` is None for an empty database. `backup` is None if nothing changed, and on PostgreSQL.
+    `old_version` is None for an empty database. `backup_path` is None if nothing changed, and on PostgreSQL.
     """
 
     before: str | None

@@ -98,12 +98,12 @@ class Session(sqlmodel.Session):
         self._deferred[statement].append(values)
 
     def defer_call(self, key: object, write: Callable[[], None]) -> None:
-        """Call `write` once at the end of the batch. The last one given for a key counts."""
+        """Call `write` once at the end of the batch. A later call with the same key replaces an earlier one."""
         self._has_written = True
         self._deferred_calls[key] = write
 
     def write_deferred(self) -> None:
-        """Write what `defer` and `defer_call` have put off. The store calls it before each commit."""
+        """Run the deferred calls and inserts, then flush. The store calls it before each commit."""
         while self._deferred_calls:
             self._deferred_calls.pop(next(iter(self._deferred_calls)))()
         for statement, rows in self._deferred.items():

@@ -30,7 +30,7 @@ def _get_counter(session: Session, group_id: int, kind: str) -> ShortIdCounter:
 
 
 def skip_numbers(session: Session, group_id: int, kind: str) -> None:
-    """Advance a counter to the next hundred, skipping at least `MIN_SKIP` numbers.
+    """Advance a counter to the next hundred, skipping at least `MIN_NUMBERS_SKIPPED` numbers.
 
     After a restore, numbers may be in use that the backup does not know.
     """

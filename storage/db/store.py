@@ -163,7 +163,7 @@ class Store:
             )
 
     def _on_notification(self, backend_pid: int | None) -> None:
-        """Handle a notification from a backend, or None if some may have been missed."""
+        """Call `on_new_work`, unless the notification came from this instance. None means that some were missed."""
         if backend_pid is None or backend_pid != self._connection.backend_pid:
             self.on_new_work()
 
@@ -232,7 +232,10 @@ class Store:
             try:
                 loop.call_soon_threadsafe(self._resolve_futures, own_outcomes, wakes_scheduler)
             except RuntimeError:  # The event loop is closed.
-                log.debug("answers dropped", extra={"action": "answers_dropped", "count": len(own_outcomes)})
+                log.debug(
+                    "results dropped: the event loop is closed",
+                    extra={"action": "answers_dropped", "count": len(own_outcomes)},
+                )
 
     def _resolve_futures(self, outcomes: Sequence[_Outcome], wakes_scheduler: bool) -> None:
         for outcome in outcomes:
@@ -311,7 +314,7 @@ class Store:
             if len(batch) > 1 or is_retryable(error):
                 raise _ReplayError(error, commit_unknown=committing and is_postgresql_error(error)) from error
             if wrote and not tx.writes:
-                error = RuntimeError("something that declared to read only has tried to write")
+                error = RuntimeError("a read-only transaction tried to write")
             return [_Outcome(batch[0], error=_translate_error(error))], False
         for callback in tx.after_commit:
             callback()
@@ -338,7 +341,7 @@ class _Checkpoint:
             os.pwrite(self._file, line.ljust(restore_check.LINE_LENGTH).encode(), 0)
         except OSError:  # The previous checkpoint still detects any older backup.
             log.warning(
-                "the newest entry cannot be noted", exc_info=True, extra={"action": "newest_not_noted"}
+                "the checkpoint file cannot be written", exc_info=True, extra={"action": "newest_not_noted"}
             )
 
     def close(self) -> None:
@@ -398,7 +401,7 @@ class ReconnectingConnection:
         except OSError:
             if self._can_sync_keys:  # Log only the first failure.
                 log.warning(
-                    "the keys of secret polls cannot be kept",
+                    "the keys of secret polls cannot be backed up",
                     exc_info=True,
                     extra={"action": "keys_not_kept"},
                 )
@@ -477,7 +480,11 @@ class ReconnectingConnection:
             session.get_bind().rollback()  # After a failed commit, closing leaves the connection unusable.
         except Exception:
             # Closing discards the uncommitted changes. The next transaction reconnects.
-            log.warning("connection given up", exc_info=True, extra={"action": "connection_given_up"})
+            log.warning(
+                "connection closed after a failed rollback",
+                exc_info=True,
+                extra={"action": "connection_given_up"},
+            )
             self.close()
 
     def close(self) -> None:

@@ -44,7 +44,7 @@ class AppealStatus(StrEnum):
 
 
 class AppealCaseBase(Model):
-    """The columns of a challenge (`level` 0), or of an appeal to the `body` that the charter names for its level."""
+    """The columns of a challenge (`level` 0), or of an appeal to the body that the charter names for its level."""
 
     id: int = Field(default=None, primary_key=True)
     group_id: int = Field(foreign_key="group.id")
@@ -125,9 +125,9 @@ class MinorityView(NamedTuple):
 _OF_DECISION = (
     sa.select(
         APPEAL_CASE,
-        name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.raised_by).label("name"),
+        name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.appellant_number).label("appellant_name"),
         personal_text_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.reason_seq, "reason").label("reason"),
-        name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.responded_by).label("responder_name"),
+        name_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.responder_number).label("responder_name"),
         personal_text_column(APPEAL_CASE.c.group_id, APPEAL_CASE.c.response_seq, "answer").label("response"),
     )
     .where(APPEAL_CASE.c.decision_id == sa.bindparam("decision_id"))

@@ -48,8 +48,8 @@ class DecisionStatus(StrEnum):
 class DecisionBase(Model):
     """The columns of a decision.
 
-    `outcome` is empty and `declared_by` is 0 if the votes decided. An outcome that was declared automatically has
-    an `outcome` but no `declared_by`.
+    `outcome` is empty and `declarer_number` is 0 if the votes decided. An outcome that was declared
+    automatically has an `outcome` but no declarer.
     """
 
     id: int = Field(default=None, primary_key=True)
@@ -84,13 +84,13 @@ class DecisionBase(Model):
 
 
 class DecisionRow(DecisionBase, table=True):
-    """A decision. Use `edit_decision` to modify one."""
+    """A decision. Use `get_row_for_edit` to modify one."""
 
     __tablename__ = "decision"
     __table_args__ = (
         sa.UniqueConstraint("group_id", "number", "item_number"),
         sa.Index("ix_decision_group_state", "group_id", "state"),
-        sa.Index("ix_decision_follow_up", "group_id", "follow_up_at"),
+        sa.Index("ix_decision_follow_up", "group_id", "status_requested_at"),
         sa.Index("ix_decision_review", "group_id", "review_at"),
         sa.Index("ix_decision_challenge", "group_id", "challenge_until"),
         sa.Index("ix_decision_changed", "group_id", "changed_at"),
@@ -138,14 +138,14 @@ class Decision(DecisionBase, ReadModel):
 LATER_DECISION = DECISION.alias("later")
 DECISION_COLUMNS = (
     *DECISION.c,
-    name_column(DECISION.c.group_id, DECISION.c.declared_by).label("declarer_name"),
+    name_column(DECISION.c.group_id, DECISION.c.declarer_number).label("declarer_name"),
     personal_text_column(DECISION.c.group_id, DECISION.c.rationale_seq, "rationale").label("rationale"),
-    sa.func.coalesce(LATER_DECISION.c.number, 0).label("replaced_by"),
+    sa.func.coalesce(LATER_DECISION.c.number, 0).label("replaced_by_number"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
     QUESTION,
     TEXT,
-    POLL.c.proposer.label("proposer"),
+    POLL.c.proposer_number.label("proposer_number"),
     POLL.c.opens_at.label("poll_opened_at"),
 )
 """The columns of a `Decision`."""
@@ -245,7 +245,7 @@ _IS_DISPUTED = DECISION.c.state.in_(
 INBOX_QUERIES = (
     select_in_own_groups(DECISION, _IS_DISPUTED),
     select_in_own_groups(DECISION, DECISION.c.review_at.is_not(None)),
-    select_in_own_groups(DECISION, DECISION.c.follow_up_at.is_not(None)),
+    select_in_own_groups(DECISION, DECISION.c.status_requested_at.is_not(None)),
 )
 """The inbox queries for decisions that are disputed, have a review date, or need a status update."""
 
@@ -263,7 +263,7 @@ def list_disputed(session: Session, person_id: int, limit: int) -> list[Decision
 
 
 def list_due_for_review(session: Session, person_id: int, now: datetime, limit: int) -> list[Decision]:
-    """List the decisions that are due for review in the groups that a person facilitates."""
+    """List the decisions that are due for review and not superseded, in the groups that a person facilitates."""
     is_own_group = sa.exists().where(
         MEMBERSHIP.c.group_id == DECISION.c.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
     )

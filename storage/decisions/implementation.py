@@ -64,7 +64,7 @@ def list_follow_up_items(session: Session, group_id: int, poll_id: int) -> list[
 
 
 def list_follow_up_events(session: Session, group_id: int, poll_id: int) -> list[ActionItemEvent]:
-    """List the audit entries of the action items that `list_follow_up_items` returns."""
+    """List the audit events of the action items that follow up a poll or one of its items."""
     query = ACTION_ITEM_EVENTS.where(*_follows_up(group_id, poll_id))
     return [ActionItemEvent(*row) for row in session.exec(query).all()]
 
@@ -84,9 +84,9 @@ def list_needing_update(session: Session, person_id: int, limit: int) -> list[De
         MEMBERSHIP.c.group_id == DECISION.c.group_id, MEMBERSHIP.c.person_id == person_id, IS_FACILITATOR
     )
     asked = DECISIONS.where(
-        is_in_own_group(DECISION, person_id), DECISION.c.follow_up_at.is_not(None), is_facilitator
+        is_in_own_group(DECISION, person_id), DECISION.c.status_requested_at.is_not(None), is_facilitator
     )
-    query = asked.order_by(DECISION.c.follow_up_at.desc(), DECISION.c.id).limit(limit)
+    query = asked.order_by(DECISION.c.status_requested_at.desc(), DECISION.c.id).limit(limit)
     return [Decision.model_validate(row) for row in session.exec(query).all()]
 
 

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 _CHANNEL_COLUMNS: Final = CHANNEL.c.address, OUTBOX.c.address, OUTBOX.c.message_ref, NOTIFICATION.c.address
 _LINK_COLUMNS: Final = (
     LINKED_ACCOUNT.c.account,
-    LINKED_ACCOUNT.c.issuer,
+    LINKED_ACCOUNT.c.issuer_account,
     LINKED_PARTICIPANT.c.account,
     LINK_CODE.c.account,
 )

@@ -65,7 +65,7 @@ def find_stored_reply(session: Session, request_id: str) -> str | None:
 
 
 def cache_stored_reply(session: Session, request_id: str, reply: str | None) -> None:
-    """Cache what another query has read through `STORED_REPLY`, which saves `find_stored_reply` a statement."""
+    """Cache a reply that was read through `STORED_REPLY_SUBQUERY`, which saves `find_stored_reply` a statement."""
     session.batch_state.setdefault(find_stored_reply, {}).setdefault(request_id, reply)
 
 
@@ -80,7 +80,13 @@ def save_draft(session: Session, key: str, draft: Draft, now: datetime) -> None:
     arguments = json.dumps(dict(draft.arguments), ensure_ascii=False)
     session.defer(
         upsert(session, DraftRow),
-        {"key": key, "account": draft.account, "path": draft.path, "arguments": arguments, "created_at": now},
+        {
+            "key": key,
+            "account": draft.account,
+            "command_path": draft.path,
+            "arguments": arguments,
+            "created_at": now,
+        },
     )
 
 

@@ -158,7 +158,10 @@ class DatabaseJobQueue:
         )
 
     async def give_up_message(self, message: OutboxMessage, reason: str, now: datetime) -> None:
-        """Make a message a dead letter, and log its notifications as failed."""
+        """Make a message a dead letter, and log its notifications as failed.
+
+        A job is scheduled if the recipient refused it. Otherwise a daily message is planned again a day later.
+        """
 
         def give_up(session: Session) -> None:
             outbox.give_up_message(session, message.id, reason[:500], now)

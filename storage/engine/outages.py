@@ -179,7 +179,7 @@ class QueueBacklog:
 
 
 def get_backlog(session: Session, before: datetime) -> QueueBacklog:
-    """Measure the job queue. Messages that were given up by `before` count as stuck."""
+    """Count the queued messages, all dead letters and those from up to `before`, and find the next job's due time."""
     queued = select(func.count()).where(col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.SENDING)))
     dead_letters = select(func.count()).where(OutboxRow.state == OutboxState.DEAD_LETTER)
     stuck = dead_letters.where(OutboxRow.not_before <= before)

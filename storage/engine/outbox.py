@@ -366,7 +366,10 @@ def repost_card(session: Session, kind: str, subject: str, address: str, now: da
 
 
 def lock_untried_messages(session: Session, kind: str, subject: str) -> int:
-    """Lock the messages that have not been attempted, so that more can be added to them. Return their number."""
+    """Lock a subject's pending messages of a kind that have not been attempted, and return their number.
+
+    The caller can then add more content to them.
+    """
     session.write_deferred()
     untried = (
         col(OutboxRow.state) == OutboxState.PENDING,
@@ -427,7 +430,7 @@ def count_posted_cards(session: Session, kind: str, subject: str) -> int:
 
 
 _UNSENT_EDIT = (
-    sa.select(OUTBOX.c.state, OUTBOX.c.not_before, OUTBOX.c.failure, OUTBOX.c.attempts)
+    sa.select(OUTBOX.c.state, OUTBOX.c.not_before, OUTBOX.c.failure, OUTBOX.c.attempt_count)
     .where(*_IS_MESSAGE_AT, OUTBOX.c.state != OutboxState.SENT)
     .order_by(OUTBOX.c.id.desc())
     .limit(1)
@@ -525,7 +528,7 @@ _LEASE_MESSAGES = (
         state=OutboxState.SENDING,
         is_stale=False,
         leased_until=sa.bindparam("until"),
-        attempts=OUTBOX.c.attempts + 1,
+        attempt_count=OUTBOX.c.attempt_count + 1,
     )
     .returning(OUTBOX)
 )
@@ -535,7 +538,7 @@ _LONG_BLOCKED_CHANNELS = (
         *_IS_QUEUED,
         _HAS_FAILURE,
         IS_HELD,
-        OUTBOX.c.attempts > LONG_BLOCK_ATTEMPTS,
+        OUTBOX.c.attempt_count > LONG_BLOCK_ATTEMPTS,
         OUTBOX.c.not_before <= sa.bindparam("now"),
     )
     .distinct()
@@ -549,8 +552,8 @@ _MARK_CARD_SENT = (
         state=sa.case((OUTBOX.c.is_stale, OutboxState.PENDING.value), else_=OutboxState.SENT.value),
         message_ref=sa.bindparam("posted_as"),
         not_before=sa.bindparam("until"),
-        attempts=0,
-        uncertain_at=None,
+        attempt_count=0,
+        uncertain_attempt_at=None,
         failure="",
     )
 )
@@ -593,9 +596,9 @@ def _make_message(row: sa.Row[*tuple[Any, ...]]) -> OutboxMessage:
         row.address,
         row.is_card,
         nonce,
-        row.attempts,
+        row.attempt_count,
         MessageRef.parse(row.message_ref) if row.message_ref else None,
-        row.uncertain_at,
+        row.uncertain_attempt_at,
         Priority(row.priority),
     )
 
@@ -606,7 +609,7 @@ def _requeue_message(message_id: int, *, counted: bool) -> sa.Update:
         .where(col(OutboxRow.id) == message_id)
         .values(state=OutboxState.PENDING, is_stale=True)
     )
-    return statement if counted else statement.values(attempts=OutboxRow.attempts - 1)
+    return statement if counted else statement.values(attempt_count=OutboxRow.attempts - 1)
 
 
 def release_lease(session: Session, message_id: int) -> None:
@@ -634,7 +637,9 @@ def postpone_message(
         counted: Whether the last attempt counts towards the limit.
     """
     session.exec(
-        _requeue_message(message_id, counted=counted).values(not_before=until, uncertain_at=uncertain_at)
+        _requeue_message(message_id, counted=counted).values(
+            not_before=until, uncertain_attempt_at=uncertain_at
+        )
     )
 
 
@@ -660,7 +665,7 @@ def give_up_message(session: Session, message_id: int, reason: str, now: datetim
 
 
 def delete_message(session: Session, message_id: int) -> None:
-    """Delete a message that was sent or is no longer needed."""
+    """Delete the outbox row of a message that was sent or is no longer needed."""
     session.exec(_DELETE_MESSAGE, params={"message_id": message_id})
 
 
@@ -670,7 +675,10 @@ _DELETE_SETTLED_CARDS = sa.delete(OUTBOX).where(
 
 
 def delete_settled_cards(session: Session, kind: str, address: str) -> None:
-    """Stop editing the cards of a kind in a channel that were posted or given up. Unsent ones stay queued."""
+    """Delete the outbox rows of a channel's cards of one kind that were posted or given up.
+
+    The posted messages remain, and are no longer edited. Unsent cards stay queued.
+    """
     session.exec(_DELETE_SETTLED_CARDS, params={"address": address, "kind": kind})
 
 
@@ -701,7 +709,7 @@ def release_all_leases(session: Session) -> None:
 def mark_unposted_uncertain(session: Session, now: datetime) -> None:
     """Mark the due cards that the backup knows as unposted, because they may have arrived since."""
     due = col(OutboxRow.is_card), col(OutboxRow.message_ref) == "", col(OutboxRow.not_before) <= now
-    session.exec(update(OutboxRow).where(*due).values(uncertain_at=OutboxRow.not_before))
+    session.exec(update(OutboxRow).where(*due).values(uncertain_attempt_at=OutboxRow.not_before))
 
 
 def delete_due_messages(session: Session, now: datetime) -> None:

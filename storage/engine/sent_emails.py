@@ -121,7 +121,7 @@ def find_sent_email(session: Session, message_id: str) -> SentEmail | None:
 
 
 def record_bounce(session: Session, email: SentEmail, now: datetime) -> None:
-    """Record a bounce. It has the same effect as a rejection by the mail server."""
+    """Mark an email's notifications as bounced, and schedule the job that handles a refused message."""
     address = str(ChannelRef.private(email.account))
     delivery_log.mark_bounced(session, address, email.sent_at, now)
     outbox.schedule_job(session, notifications.REFUSED_JOB, address, now)
@@ -177,7 +177,7 @@ def spend_email_quota(
         return _spend_server_quota(session, quota, today, requested)
     session.exec(
         insert_or_ignore(session, InvitationQuota, on=("person_id",)),
-        params={"person_id": person_id, "day": today, "sent": 0},
+        params={"person_id": person_id, "day": today, "sent_count": 0},
     )
     personal_quota = session.get_one(InvitationQuota, person_id, with_for_update=True, populate_existing=True)
     if personal_quota.day < today:
@@ -193,7 +193,7 @@ def _spend_server_quota(session: Session, server_quota: EmailQuota, today: str, 
     # The row must exist before it can be locked, and another instance may be inserting it too.
     session.exec(
         insert_or_ignore(session, ServerEmailQuota, on=("kind",)),
-        params={"kind": server_quota.kind, "day": today, "sent": 0},
+        params={"kind": server_quota.kind, "day": today, "sent_count": 0},
     )
     quota = session.get_one(ServerEmailQuota, server_quota.kind, with_for_update=True, populate_existing=True)
     if quota.day < today:

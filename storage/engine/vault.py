@@ -161,8 +161,8 @@ class DatabaseVault:
             )
 
     async def delete(self, namespace: str, key: str) -> None:
-        """Delete a value, if it exists. Indexed values are deleted only with `delete_key`."""
-        assert namespace not in INDEXED_NAMESPACES, "what people have is forgotten with their account"
+        """Delete a value, if it exists. Indexed values are deleted only with `delete_in_all_namespaces`."""
+        assert namespace not in INDEXED_NAMESPACES, "indexed values are deleted only with their account"
         await self._store.write(lambda session: _delete_value(session, namespace, key), lane=_LANE)
 
     async def _build_index(self, namespace: str) -> None:
@@ -210,19 +210,19 @@ class DatabaseVault:
             contents = json.loads(self._get_cipher().decrypt(stored.encode()))
         except InvalidToken as error:
             raise UnavailableError(
-                "What the database keeps in secret was written with another CONVENOR_SECRET_KEY, or was changed."
+                "A stored secret was written with another CONVENOR_SECRET_KEY, or was changed."
                 " Set the key that it was written with."
             ) from error
         if contents[:2] != [namespace, key]:
             raise UnavailableError(
-                "A secret in the database does not stand where it was put. Restore the last backup."
+                "A secret in the database was moved to another row. Restore the last backup."
             )
         return str(contents[2])
 
     def _get_cipher(self) -> Fernet:
         if self._secret is None:
             raise UnavailableError(
-                "Tokens are kept encrypted, and there is no key to do it with. Set CONVENOR_SECRET_KEY to a long"
+                "Tokens are stored encrypted, but there is no encryption key. Set CONVENOR_SECRET_KEY to a long"
                 " random text, and keep a copy of it apart from the database."
             )
         if self._cipher is None:

@@ -39,7 +39,8 @@ class GlossaryEntry(GlossaryEntryBase, ReadModel):
 
 GLOSSARY_ENTRY = get_table(GlossaryEntryRow)
 _ENTRIES = sa.select(
-    GLOSSARY_ENTRY, name_column(GLOSSARY_ENTRY.c.group_id, GLOSSARY_ENTRY.c.author).label("author_name")
+    GLOSSARY_ENTRY,
+    name_column(GLOSSARY_ENTRY.c.group_id, GLOSSARY_ENTRY.c.author_number).label("author_name"),
 )
 
 

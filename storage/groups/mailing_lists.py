@@ -12,7 +12,7 @@ from storage.db.upsert import upsert
 
 
 class MailingListRequest(Model, table=True):
-    """The latest request to a mailing list, made by the participant `requested_by`."""
+    """The latest request to a mailing list, made by the participant `requester_number`."""
 
     __tablename__ = "mailing_list_request"
 
@@ -34,9 +34,9 @@ def save_request(
     # Two groups can ask at once, and they share no lock.
     request = {
         "address": address,
-        "code": code,
+        "confirmation_code": code,
         "group_id": group_id,
-        "requested_by": requested_by,
+        "requester_number": requested_by,
         "requested_at": now,
     }
     session.exec(upsert(session, MailingListRequest), params=request)

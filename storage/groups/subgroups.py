@@ -84,7 +84,9 @@ class AddressableGroup:
     is_close: bool
     """It is a related group, or the caller is a member of it."""
     is_known: bool
-    """It is close, or the two have exchanged requests. Otherwise it was found only because it is public."""
+    """It is related or joined, or the two have exchanged requests. Otherwise it was found only because it is
+    public.
+    """
 
 
 PARENT_LINK = get_table(ParentLinkRow)

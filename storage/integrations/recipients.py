@@ -60,7 +60,10 @@ _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
     RecipientKind.MAILING_LIST: _Source(CHANNEL, CHANNEL.c.address, CHANNEL.c.name, _IS_MAILING_LIST),
     RecipientKind.REPORT: _Source(
-        DIGEST_SCHEDULE, DIGEST_SCHEDULE.c.key, DIGEST_SCHEDULE.c.recipient, DIGEST_SCHEDULE.c.recipient != ""
+        DIGEST_SCHEDULE,
+        DIGEST_SCHEDULE.c.key,
+        DIGEST_SCHEDULE.c.report_recipient,
+        DIGEST_SCHEDULE.c.report_recipient != "",
     ),
 }
 INBOX_QUERIES = tuple(

@@ -57,7 +57,7 @@ INBOX_QUERY = select_in_own_groups(WEBHOOK, IS_COORDINATOR)
 
 
 def delete_webhook(session: Session, webhook: Webhook) -> None:
-    """Delete a webhook and its queued messages."""
+    """Delete a webhook, its outbox messages and the record of the decisions that it was sent."""
     session.write_deferred()
     session.exec(delete(OutboxRow).where(col(OutboxRow.address) == webhook.address))
     session.exec(delete(SentDecision).where(col(SentDecision.webhook_key) == webhook.key))
@@ -76,7 +76,10 @@ def find_by_key(session: Session, key: str) -> Webhook | None:
 
 
 def schedule_comparison(session: Session, group_id: int, short_id: str, now: datetime) -> None:
-    """Schedule a check whether a decision, given by its short id or that of an item, has changed."""
+    """Schedule a job that checks a decision for changes, if the group has webhooks.
+
+    `short_id` is that of the decision or of one of its items.
+    """
     if list_webhooks(session, group_id):
         outbox.schedule_job(session, COMPARE_JOB, f"{group_id}/{short_id.partition('.')[0]}", now)
 
@@ -119,7 +122,7 @@ def retry_messages(session: Session, address: str, now: datetime) -> None:
     session.exec(
         update(OutboxRow)
         .where(*unsent)
-        .values(state=OutboxState.PENDING, not_before=now, attempts=0, failure="")
+        .values(state=OutboxState.PENDING, not_before=now, attempt_count=0, failure="")
     )
 
 

@@ -44,7 +44,7 @@ class AgendaItemRow(AgendaItemBase, table=True):
 
 
 class AgendaItem(AgendaItemBase, ReadModel):
-    """An agenda item with its `text`, which is empty once erased, and the `name` of the member who added it."""
+    """An agenda item with its `text`, which is empty once erased, and the name of the member who added it."""
 
     name: str
     text: str
@@ -69,7 +69,7 @@ _ADDED_AT = sa.select(AUDIT_ENTRY.c.created_at).where(
 )
 _AGENDA_ITEMS = sa.select(
     AGENDA_ITEM,
-    name_column(AGENDA_ITEM.c.group_id, AGENDA_ITEM.c.raised_by).label("name"),
+    name_column(AGENDA_ITEM.c.group_id, AGENDA_ITEM.c.author_number).label("author_name"),
     _TEXT.label("text"),
     _ADDED_AT.correlate(AGENDA_ITEM).scalar_subquery().label("added_at"),
 ).select_from(AGENDA_ITEM)
@@ -90,8 +90,8 @@ def list_carried_over(session: Session, group_id: int) -> list[AgendaItem]:
     has_ended = MEETING.c.state.in_([MeetingStatus.ENDED, MeetingStatus.CANCELLED])
     is_untaken = (
         AGENDA_ITEM.c.group_id == group_id,
-        AGENDA_ITEM.c.raised_by != 0,
-        AGENDA_ITEM.c.taken_at.is_(None),
+        AGENDA_ITEM.c.author_number != 0,
+        AGENDA_ITEM.c.taken_up_at.is_(None),
     )
     query = _AGENDA_ITEMS.join(MEETING, MEETING.c.id == AGENDA_ITEM.c.meeting_id)
     statement = query.where(*is_untaken, has_ended).order_by(AGENDA_ITEM.c.id).limit(50)
@@ -99,7 +99,7 @@ def list_carried_over(session: Session, group_id: int) -> list[AgendaItem]:
 
 
 class MinuteNote(NamedTuple):
-    """A note in the minutes, with the `body` of its audit entry."""
+    """A note in the minutes, with the body of its audit entry."""
 
     seq: int
     created_at: datetime
@@ -112,11 +112,11 @@ class MinuteNote(NamedTuple):
 def list_minute_notes(session: Session, group_id: int, short_id: str, kind: str) -> list[MinuteNote]:
     """List the notes of one kind on the meeting with the short id `short_id`, oldest first."""
     texts = (
-        name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor),
+        name_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.actor_number),
         personal_text_column(AUDIT_ENTRY.c.group_id, AUDIT_ENTRY.c.seq, "text"),
     )
     query = sa.select(
-        AUDIT_ENTRY.c.seq, AUDIT_ENTRY.c.created_at, AUDIT_ENTRY.c.actor, *texts, AUDIT_ENTRY.c.body
+        AUDIT_ENTRY.c.seq, AUDIT_ENTRY.c.created_at, AUDIT_ENTRY.c.actor_number, *texts, AUDIT_ENTRY.c.body
     )
     query = query.where(
         AUDIT_ENTRY.c.group_id == group_id, AUDIT_ENTRY.c.subject == short_id, AUDIT_ENTRY.c.kind == kind

@@ -322,7 +322,7 @@ _ATTENDANCE_LIST = (
         sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder"),
         ATTENDANCE.c.rsvp,
         ATTENDANCE.c.arrived_at,
-        ATTENDANCE.c.marked_by,
+        ATTENDANCE.c.marked_by_number,
         sa.func.coalesce(_MARKED_BY.c.name, "").label("marked_by_name"),
         (MEMBERSHIP.c.join_method == JoinMethod.GUEST.value).label("is_guest"),
     )
@@ -332,7 +332,8 @@ _ATTENDANCE_LIST = (
         MEMBERSHIP.c.id == select_latest_membership_id(MEETING.c.group_id, ATTENDANCE.c.participant),
     )
     .outerjoin(
-        _MARKED_BY, _MARKED_BY.c.id == select_latest_membership_id(MEETING.c.group_id, ATTENDANCE.c.marked_by)
+        _MARKED_BY,
+        _MARKED_BY.c.id == select_latest_membership_id(MEETING.c.group_id, ATTENDANCE.c.marked_by_number),
     )
     .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
     .where(ATTENDANCE.c.meeting_id == sa.bindparam("meeting_id"))
@@ -362,7 +363,7 @@ def set_attendance(
             "participant": participant,
             "rsvp": rsvp,
             "arrived_at": arrived_at,
-            "marked_by": marked_by,
+            "marked_by_number": marked_by,
         },
     )
     refresh_card(session, meeting)

@@ -68,7 +68,10 @@ def list_speeches(session: Session, meeting_id: int) -> list[Speech]:
 
 
 def count_speeches(session: Session, group_id: int, since: datetime, until: datetime) -> dict[str, int]:
-    """Count speeches by stakeholder group, in meetings that began after `since` and up to `until`."""
+    """Count speeches by stakeholder group, in meetings that began after `since` and up to `until`.
+
+    Points of order, and requests that are still in the queue, do not count.
+    """
     began = (
         MEETING.c.group_id == group_id,
         MEETING.c.began_at > since,

@@ -17,7 +17,7 @@ from storage.groups.tables import MEMBERSHIP
 
 
 class AlternateRow(Model, table=True):
-    """A request from the member `membership_id` to the member `alternate_id` to be their alternate.
+    """A request from the member `membership_id` to another member to be their alternate.
 
     A member has one alternate at a time, and is the alternate of at most one member.
     """
@@ -29,7 +29,7 @@ class AlternateRow(Model, table=True):
         ),
         sa.Index(
             "ix_alternate_accepted",
-            "alternate_id",
+            "alternate_membership_id",
             unique=True,
             sqlite_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
         ),
@@ -48,7 +48,7 @@ ALTERNATE = get_table(AlternateRow)
 
 @frozen
 class Alternate:
-    """A requested or accepted alternate, with both names. It is `is_stale` if either membership has ended."""
+    """A requested or accepted alternate, with both names and whether either membership has ended."""
 
     id: int
     group_id: int
@@ -76,7 +76,7 @@ _ALTERNATES = (
         ~_BOTH_CURRENT,
     )
     .join_from(ALTERNATE, _HOLDER, _HOLDER.c.id == ALTERNATE.c.membership_id)
-    .join(_OTHER, _OTHER.c.id == ALTERNATE.c.alternate_id)
+    .join(_OTHER, _OTHER.c.id == ALTERNATE.c.alternate_membership_id)
     .where(ALTERNATE.c.ended_at.is_(None))
 )
 
@@ -87,13 +87,13 @@ def _find_alternate(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Alt
 
 
 def find_for_member(session: Session, membership_id: int) -> Alternate | None:
-    """Return a member's requested or accepted alternate, even if stale."""
+    """Return a member's requested or accepted alternate, even if either membership has ended."""
     return _find_alternate(session, _ALTERNATES.where(ALTERNATE.c.membership_id == membership_id))
 
 
 def find_represented(session: Session, membership_id: int) -> Alternate | None:
     """Return the accepted request that makes this member somebody's alternate."""
-    query = _ALTERNATES.where(ALTERNATE.c.alternate_id == membership_id, _BOTH_CURRENT)
+    query = _ALTERNATES.where(ALTERNATE.c.alternate_membership_id == membership_id, _BOTH_CURRENT)
     return _find_alternate(session, query.where(ALTERNATE.c.accepted_at.is_not(None)))
 
 
@@ -109,7 +109,7 @@ def list_unanswered_requests(session: Session, person_id: int) -> list[Alternate
 
 INBOX_QUERY = (
     sa.select(MEMBERSHIP.c.id)
-    .join(ALTERNATE, ALTERNATE.c.alternate_id == MEMBERSHIP.c.id)
+    .join(ALTERNATE, ALTERNATE.c.alternate_membership_id == MEMBERSHIP.c.id)
     .where(
         MEMBERSHIP.c.person_id == sa.bindparam("person"),
         ALTERNATE.c.accepted_at.is_(None),

@@ -159,7 +159,7 @@ INBOX_QUERY = select_in_own_groups(POLL, POLL.c.ended_at.is_(None), _IS_CONFLICT
 # Reassigned polls
 
 
-_MANAGES = (POLL.c.proposer == MEMBERSHIP.c.number) | MEMBERSHIP.c.role.in_(
+_MANAGES = (POLL.c.proposer_number == MEMBERSHIP.c.number) | MEMBERSHIP.c.role.in_(
     (Role.FACILITATOR, Role.COORDINATOR)
 )
 _HAS_REASSIGNED = sa.exists().where(

@@ -9,8 +9,8 @@ from bot.models.members import InvitationStatus, JoinMethod
 from storage.db.session import Session
 from storage.groups.tables import HAS_ACCOUNT, HAS_JOINED, MEMBERSHIP, is_current_membership
 
-_IS_UNSENT = MEMBERSHIP.c.invitation == InvitationStatus.WAITING
-_HAS_ADDRESS = (MEMBERSHIP.c.invitation != InvitationStatus.NONE) | HAS_ACCOUNT
+_IS_UNSENT = MEMBERSHIP.c.invitation_status == InvitationStatus.WAITING
+_HAS_ADDRESS = (MEMBERSHIP.c.invitation_status != InvitationStatus.NONE) | HAS_ACCOUNT
 WAS_INVITED = (MEMBERSHIP.c.join_method == JoinMethod.INVITED) & ~_IS_UNSENT & _HAS_ADDRESS
 """Memberships of people whose invitation was sent, or who joined before it was."""
 
@@ -35,7 +35,7 @@ def count_invitations(session: Session, group_id: int, recent_since: datetime) -
 
 
 class PendingInvitation(NamedTuple):
-    """An invitation that is not sent yet. `inviter_id` is the person who asked for it."""
+    """An invitation that is not sent yet, with the person who asked for it."""
 
     membership_id: int
     inviter_id: int | None
@@ -46,7 +46,7 @@ _INVITER = MEMBERSHIP.alias("inviter")
 
 def list_unsent_invitations(session: Session, group_id: int) -> list[PendingInvitation]:
     """List the invitations that are not sent yet, in the order of the pasted list."""
-    is_inviter = _INVITER.c.group_id == group_id, _INVITER.c.number == MEMBERSHIP.c.added_by
+    is_inviter = _INVITER.c.group_id == group_id, _INVITER.c.number == MEMBERSHIP.c.added_by_number
     inviter_id = sa.select(_INVITER.c.person_id).where(*is_inviter).limit(1).scalar_subquery()
     pending = sa.select(MEMBERSHIP.c.id, inviter_id).where(
         MEMBERSHIP.c.group_id == group_id, is_current_membership(MEMBERSHIP), _IS_UNSENT

@@ -125,19 +125,21 @@ _REQUESTED = STAKEHOLDER.alias("requested")
 _MEMBERS = (
     sa.select(
         *MEMBERSHIP_COLUMNS,
-        *MEMBERSHIP.c["group_id", "person_id", "name", "stakeholder_id", "region", "affiliation", "pending"],
+        *MEMBERSHIP.c[
+            "group_id", "person_id", "name", "stakeholder_id", "region", "affiliation", "is_pending_approval"
+        ],
         *MEMBERSHIP.c[
             "stakeholder_changed_at",
             "joined_at",
             "ended_at",
-            "removed",
+            "is_removed",
             "requested_role",
             "requested_stakeholder_id",
         ],
         sa.func.coalesce(_REQUESTED.c.name, ""),
         *MEMBERSHIP.c["reviewed_at", "join_method", "namesake_number"],
         ~HAS_JOINED,
-        *MEMBERSHIP.c["invitation", "deactivated_at", "lost_role", "started_by_email"],
+        *MEMBERSHIP.c["invitation_status", "deactivated_at", "has_lost_platform_role", "started_by_email"],
         *MEMBERSHIP.c["term_ends_at", "term_count", "mandate_poll_id", "mapped_role"],
     )
     .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == MEMBERSHIP.c.stakeholder_id)
@@ -152,7 +154,11 @@ def _list_members(session: Session, query: sa.Select[*tuple[Any, ...]], **params
 
 
 def _needs_decision(membership: sa.FromClause) -> sa.ColumnElement[bool]:
-    return membership.c.pending | (membership.c.requested_role != "") | (membership.c.namesake_number != 0)
+    return (
+        membership.c.is_pending_approval
+        | (membership.c.requested_role != "")
+        | (membership.c.namesake_number != 0)
+    )
 
 
 # Expressions for other queries
@@ -201,7 +207,10 @@ _IS_SUPERSEDED = sa.exists().where(
 _LATEST_BY_PERSON = (
     _IN_GROUP.where(MEMBERSHIP.c.person_id == sa.bindparam("person_id"), ~_IS_SUPERSEDED)
     .order_by(
-        IS_CURRENT.desc(), MEMBERSHIP.c.removed.desc(), MEMBERSHIP.c.ended_at.desc(), MEMBERSHIP.c.id.desc()
+        IS_CURRENT.desc(),
+        MEMBERSHIP.c.is_removed.desc(),
+        MEMBERSHIP.c.ended_at.desc(),
+        MEMBERSHIP.c.id.desc(),
     )
     .limit(1)
 )
@@ -258,7 +267,7 @@ def list_with_role(session: Session, group_id: int, role: str) -> list[Member]:
 def list_with_platform_role(session: Session, group_id: int, platform_role_id: str) -> list[Member]:
     """List the current members who have a platform role or user group on any account."""
     # The column holds a JSON list. LIKE would ignore case on SQLite.
-    roles = sa.type_coerce(ACCOUNT.c.roles, sa.Text)
+    roles = sa.type_coerce(ACCOUNT.c.platform_role_ids, sa.Text)
     has_role = HAS_ACCOUNT.where(
         sa.func.replace(roles, json.dumps(platform_role_id, ensure_ascii=False), "") != roles
     )
@@ -330,8 +339,8 @@ def list_invited(session: Session, group_id: int) -> list[Member]:
     """List the people who have not accepted their email invitation, including those who declined."""
     query = _MEMBERS.where(
         MEMBERSHIP.c.group_id == group_id,
-        MEMBERSHIP.c.invitation != InvitationStatus.NONE,
-        ~MEMBERSHIP.c.removed,
+        MEMBERSHIP.c.invitation_status != InvitationStatus.NONE,
+        ~MEMBERSHIP.c.is_removed,
     )
     return _list_members(session, query.order_by(MEMBERSHIP.c.id))
 
@@ -360,7 +369,7 @@ def get_namesake_number(session: Session, group_id: int, name: str) -> int:
 
 
 def list_by_name(session: Session, group_id: int, normalized_name: str) -> list[Member]:
-    """List the current and former memberships under a name, the latest first."""
+    """List a group's current and former memberships with a normalized name, the latest first."""
     query = _MEMBERS.where(MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.normalized_name == normalized_name)
     return _list_members(session, query.order_by(MEMBERSHIP.c.id.desc()))
 
@@ -392,7 +401,7 @@ def list_dependent_on_role(session: Session, group_id: int, platform_role_id: st
 def list_removed_since(session: Session, group_id: int, since: datetime) -> list[Member]:
     """List the memberships that coordinators ended after a given time."""
     query = _MEMBERS.where(
-        MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.removed, MEMBERSHIP.c.ended_at > since
+        MEMBERSHIP.c.group_id == group_id, MEMBERSHIP.c.is_removed, MEMBERSHIP.c.ended_at > since
     )
     return _list_members(session, query.order_by(MEMBERSHIP.c.id))
 
@@ -400,12 +409,12 @@ def list_removed_since(session: Session, group_id: int, since: datetime) -> list
 def count_joined_since(session: Session, group_id: int, since: datetime) -> int:
     """Count the participants who joined without approval after a given time, even if they have left."""
     query = select(func.count(sa.distinct(MEMBERSHIP.c.number))).where(MEMBERSHIP.c.group_id == group_id)
-    return session.exec(query.where(is_new_member(since), ~MEMBERSHIP.c.pending)).one()
+    return session.exec(query.where(is_new_member(since), ~MEMBERSHIP.c.is_pending_approval)).one()
 
 
 _HAS_NEWS = (
-    IS_CURRENT & ((MEMBERSHIP.c.added_by != 0) | MEMBERSHIP.c.reviewed_at.is_not(None))
-) | MEMBERSHIP.c.removed
+    IS_CURRENT & ((MEMBERSHIP.c.added_by_number != 0) | MEMBERSHIP.c.reviewed_at.is_not(None))
+) | MEMBERSHIP.c.is_removed
 CHANGED_INBOX_QUERY = sa.select(MEMBERSHIP.c.id).where(
     MEMBERSHIP.c.person_id == sa.bindparam("person"), _HAS_NEWS
 )
@@ -420,7 +429,7 @@ REVIEW_INBOX_QUERY = select_in_own_groups(
 _IS_RECENT = (
     (MEMBERSHIP.c.ended_at > sa.bindparam("since"))
     | (MEMBERSHIP.c.reviewed_at > sa.bindparam("since"))
-    | (IS_CURRENT & (MEMBERSHIP.c.added_by != 0))
+    | (IS_CURRENT & (MEMBERSHIP.c.added_by_number != 0))
 )
 _CHANGED_BY_OTHERS = _MEMBERS.where(
     MEMBERSHIP.c.person_id == sa.bindparam("person_id"), _HAS_NEWS, _IS_RECENT
@@ -447,7 +456,11 @@ def get_next_number(session: Session, group_id: int) -> int:
 
 _OTHER_NAMESAKE = (
     select(MembershipRow.id)
-    .where(*_IS_CONFUSABLE, MEMBERSHIP.c.person_id != sa.bindparam("person_id"), ~MEMBERSHIP.c.pending)
+    .where(
+        *_IS_CONFUSABLE,
+        MEMBERSHIP.c.person_id != sa.bindparam("person_id"),
+        ~MEMBERSHIP.c.is_pending_approval,
+    )
     .limit(1)
 )
 
@@ -524,14 +537,14 @@ def add_guest(session: Session, group_id: int, person_id: int, name: str, now: d
 def get_membership_row(session: Session, membership_id: int) -> MembershipRow:
     """Return a membership's row, freshly read, to assign its attributes. A `Member` keeps the old values.
 
-    Use `edit_voter` to change the stakeholder group, affiliation or approval, and `storage.members.offices` for
-    an office.
+    Use `get_row_for_voter_edit` to change the stakeholder group, affiliation or approval, and
+    `storage.members.offices` for an office.
     """
     return session.get_one(MembershipRow, membership_id, populate_existing=True)
 
 
 def edit_voter(session: Session, membership_id: int, now: datetime) -> MembershipRow:
-    """Save whether and for whom a member votes in the voter history, and return the row to change that."""
+    """Save a membership's current voting state in the voter history, and return its row for the change."""
     voter_history.save_state(session, membership_id, now)
     return get_membership_row(session, membership_id)
 
@@ -547,7 +560,7 @@ def flag_namesakes(session: Session, group_id: int, name: str, number: int, now:
         MEMBERSHIP.c.number != number,
         IS_CURRENT,
     )
-    is_unverified = MEMBERSHIP.c.pending | is_new_member(now - NEW_MEMBER_PERIOD)
+    is_unverified = MEMBERSHIP.c.is_pending_approval | is_new_member(now - NEW_MEMBER_PERIOD)
     session.exec(_update_group(group_id).where(*is_alike, is_unverified).values(namesake_number=number))
 
 
@@ -582,7 +595,10 @@ def set_name(
 
 
 def approve_member(session: Session, member: Member, join_method: JoinMethod, now: datetime) -> None:
-    """Approve a pending member. Their name is checked again, because others may have joined meanwhile."""
+    """Approve a pending member, restart their joining date, and clear their earlier removals.
+
+    Their display name is made again, because others may have joined meanwhile.
+    """
     name = member.name.removesuffix(f" {member.number}")
     display_name = make_display_name(session, member.group_id, member.person_id, member.number, name)
     row = edit_voter(session, member.id, now)
@@ -607,11 +623,15 @@ def restore_membership(session: Session, membership_id: int) -> None:
 def clear_removals(session: Session, group_id: int, number: int) -> None:
     """Clear a readmitted participant's removals, which also restores their vote in open polls."""
     removals = _update_group(group_id).where(col(MembershipRow.number) == number, col(MembershipRow.removed))
-    session.exec(removals.values(removed=False))
+    session.exec(removals.values(is_removed=False))
 
 
 def reassign_participant(session: Session, member: Member, person_id: int, now: datetime) -> None:
-    """Give a participant to another person, with earlier memberships: these would let the previous person return."""
+    """Give all memberships of a participant to another person.
+
+    Ended ones move too, because they would let the previous person return. That person is deleted if they
+    are left with neither a membership nor an account.
+    """
     memberships = _update_group(member.group_id).where(col(MembershipRow.number) == member.number)
     session.exec(memberships.values(person_id=person_id, held_since=now))
     _delete_placeholder(session, member.person_id)

@@ -113,7 +113,10 @@ def is_disqualified(ctx: OfficeContext, person_id: int, role: Role) -> bool:
 
 
 def _find_end_after_erasure(ctx: OfficeContext, person_id: int, role: Role) -> datetime | None:
-    """Nothing says who an erased member was, so their disqualification applies to every account that was erased."""
+    """Return when erased members' disqualification from a role ends, if this person once erased an account.
+
+    Nothing says who an erased member was, so their disqualification applies to every such account.
+    """
     end = disqualifications.find_end_for_erased(ctx.tx, ctx.group.id, role, ctx.now)
     return (
         end
@@ -236,7 +239,10 @@ def require_not_involved(ctx: OfficeContext, member: Member) -> None:
 
 
 def _require_no_nominations(ctx: OfficeContext, member: Member) -> None:
-    """Protect the voters of an election that has no roll yet. Any of them may still want to stand."""
+    """Raise `CommandError` if nominations are open in an election in which the member would vote.
+
+    Such an election has no roll yet, and any of its voters may still want to stand.
+    """
     if not member.can_vote or member.role is Role.OBSERVER or member.pending or member.is_expected:
         return
     for vote in office_votes.list_pending(ctx.tx, member.group_id):
@@ -461,7 +467,10 @@ def disqualify_member(ctx: OfficeContext, member: Member, role: Role, until: dat
 
 
 def _disqualify_resigned(ctx: OfficeContext, member: Member) -> None:
-    """Stop an elected officer from trading their term for a longer appointment."""
+    """Disqualify an elected officer from their role until their term would have ended.
+
+    This stops them from trading their term for a longer appointment.
+    """
     if has_mandate(member, ctx.now) and member.term_ends_at and member.role.rank > Role.MEMBER.rank:
         disqualifications.add_disqualification(ctx.tx, member.id, member.role, member.term_ends_at)
 

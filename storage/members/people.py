@@ -66,7 +66,7 @@ MEMBERSHIP_COLUMNS = (
     MEMBERSHIP.c.temporary_role,
     MEMBERSHIP.c.temporary_role_until,
     MEMBERSHIP.c.can_vote,
-    MEMBERSHIP.c.added_by,
+    MEMBERSHIP.c.added_by_number,
     MEMBERSHIP.c.platform_role_id,
 )
 """The fields of `bot.models.members.Membership`, in order."""
@@ -111,7 +111,7 @@ def make_person(*values: Any) -> Person:
 _ACCOUNT_REF = sa.bindparam("account", type_=sa.String)
 _CHANNEL = sa.bindparam("channel", type_=sa.String)
 _GROUP_ID = sa.bindparam("group", type_=sa.Integer)
-_STATUS_COLUMNS = MEMBERSHIP.c.pending, IS_DEACTIVATED, MEMBERSHIP.c.lost_role
+_STATUS_COLUMNS = MEMBERSHIP.c.is_pending_approval, IS_DEACTIVATED, MEMBERSHIP.c.has_lost_platform_role
 _STATUS_START = len(_PERSON_FIELDS)
 _GROUP_START = _STATUS_START + len(_STATUS_COLUMNS)
 _MEMBERSHIP_START = _GROUP_START + len(GROUP_COLUMNS)
@@ -257,7 +257,7 @@ def _is_on_office_roll(session: Session, group_id: int, person_id: int | None) -
     own = (
         MEMBERSHIP.c.person_id == person_id,
         MEMBERSHIP.c.group_id == group_id,
-        MEMBERSHIP.c.removed | MEMBERSHIP.c.lost_role,
+        MEMBERSHIP.c.is_removed | MEMBERSHIP.c.has_lost_platform_role,
     )
     is_open = (
         _POLL.c.group_id == MEMBERSHIP.c.group_id,
@@ -342,9 +342,10 @@ def find_shared_channel_group(session: Session, channel: ChannelRef) -> int | No
 
 
 def lock_group(session: Session, group_id: int) -> None:
-    """Lock a group until the transaction ends, so that its commands run one at a time.
+    """Lock a group until a writing transaction ends, so that its commands run one at a time.
 
-    `load_context` does this too, but scheduled commands have no context. SQLite has only one writer and needs no lock.
+    `load_context` does this too, but scheduled commands have no caller. SQLite has only one writer and
+    needs no lock.
     """
     if session.writes and session.is_postgresql:
         session.scalar(_LOCK_GROUP, {"group": group_id})

@@ -168,7 +168,11 @@ def count_unseen_voters(session: Session, group_id: int) -> Counter[str]:
     is_known = ACCOUNT.c.person_id.in_(
         sa.select(MEMBERSHIP.c.person_id).where(MEMBERSHIP.c.group_id == group_id)
     )
-    query = sa.select(ACCOUNT.c.roles, sa.func.count()).where(is_known).group_by(ACCOUNT.c.roles)
+    query = (
+        sa.select(ACCOUNT.c.platform_role_ids, sa.func.count())
+        .where(is_known)
+        .group_by(ACCOUNT.c.platform_role_ids)
+    )
     known = session.exec(query).all()
     for mapping in counted:
         missing[mapping.stakeholder] += max(

@@ -36,11 +36,11 @@ VOTER_HISTORY = get_table(VoterHistory)
 
 def has_vote(membership: sa.FromClause) -> sa.ColumnElement[bool]:
     """Return the condition that a membership carries a vote."""
-    return membership.c.can_vote & ~membership.c.pending & (membership.c.role != Role.OBSERVER)
+    return membership.c.can_vote & ~membership.c.is_pending_approval & (membership.c.role != Role.OBSERVER)
 
 
 def save_state(session: Session, membership_id: int, now: datetime) -> None:
-    """Save the current state of a membership that is about to change."""
+    """Save the voting state of a membership that is about to change, and delete its expired history."""
     is_expired = col(VoterHistory.changed_at) < now - RECORD_PERIOD
     session.exec(sa.delete(VoterHistory).where(col(VoterHistory.membership_id) == membership_id, is_expired))
     state = {

@@ -83,7 +83,7 @@ def _get_default(column: sa.Column[Any], change: ModifyTableOps) -> str | sa.Tex
     name = f"{change.table_name}.{column.name}"
     keys = [operation for operation in change.ops if isinstance(operation, CreateForeignKeyOp)]
     if any(column.name in key.local_cols for key in keys):
-        sys.exit(f"{name} refers to another table, and older rows refer to nothing there. Let it be None.")
+        sys.exit(f"{name} refers to another table, so existing rows have no valid value. Make it nullable.")
     default = column.default
     value = default.arg if isinstance(default, sa.ColumnDefault) and default.is_scalar else None
     if value is None:
@@ -100,5 +100,5 @@ def _get_default(column: sa.Column[Any], change: ModifyTableOps) -> str | sa.Tex
 
 if __name__ == "__main__":
     if len(sys.argv) != 2:
-        sys.exit('Say what changes: python -m storage.migrations "Add rotations"')
+        sys.exit('Usage: python -m storage.migrations "Add rotations"')
     main(sys.argv[1])

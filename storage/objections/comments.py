@@ -70,7 +70,7 @@ _COUNTS_FOR_POLL = _COUNTS.where(is_about(sa.bindparam("poll_id")))
 
 
 def count_comments(session: Session, poll_id: int) -> CommentCounts:
-    """Count the comments on a poll and its items."""
+    """Count the comments on a poll and its items, except withdrawn or hidden ones and those on cancelled items."""
     return CommentCounts(*session.exec(_COUNTS_FOR_POLL, params={"poll_id": poll_id}).one())
 
 
@@ -93,7 +93,7 @@ def count_group_comments(session: Session, group_id: int) -> CommentCounts:
 
 
 def list_newest(session: Session, poll_id: int, limit: int, offset: int = 0) -> list[Objection]:
-    """List the comments on a poll, newest first."""
+    """List a page of the comments on a poll and its items, newest first, except withdrawn and hidden ones."""
     query = OBJECTIONS.where(is_about(poll_id), *_ARE_COMMENTS)
     statement = query.order_by(OBJECTION.c.number.desc()).limit(limit).offset(offset)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
@@ -116,7 +116,7 @@ def count_accepted(session: Session, poll_id: int) -> int:
 def list_unanswered(session: Session, poll_id: int, limit: int) -> list[Objection]:
     """List the unanswered comments, confirmed ones first and then oldest first."""
     query = OBJECTIONS.where(is_about(poll_id), _IS_COMMENT, AWAITS_RESPONSE)
-    statement = query.order_by(OBJECTION.c.unconfirmed, OBJECTION.c.number).limit(limit)
+    statement = query.order_by(OBJECTION.c.is_unconfirmed, OBJECTION.c.number).limit(limit)
     return [Objection.model_validate(row) for row in session.exec(statement).all()]
 
 
@@ -125,7 +125,7 @@ def count_unanswered(session: Session, poll_id: int, unconfirmed: bool = False) 
 
     Anyone can forge an unconfirmed comment, so only confirmed ones hold up the next stage.
     """
-    kind = OBJECTION.c.unconfirmed == unconfirmed
+    kind = OBJECTION.c.is_unconfirmed == unconfirmed
     query = sa.select(sa.func.count()).where(is_about(poll_id), _IS_COMMENT, AWAITS_RESPONSE, kind)
     return session.scalars(query).one()
 
@@ -186,7 +186,7 @@ _IS_RESPONDER = sa.exists().where(
     MEMBERSHIP.c.group_id == POLL.c.group_id,
     MEMBERSHIP.c.person_id == sa.bindparam("person_id"),
     IS_ACTIVE,
-    (MEMBERSHIP.c.number == POLL.c.proposer) | IS_FACILITATOR,
+    (MEMBERSHIP.c.number == POLL.c.proposer_number) | IS_FACILITATOR,
 )
 _TO_ANSWER = _UNANSWERED_POLLS.where(
     _is_poll_or_parent(select_public_comment_ids(sa.bindparam("person_id"), ObjectionStatus.OPEN)),
@@ -225,7 +225,7 @@ def list_withheld_author_ids(session: Session, poll_id: int) -> list[int]:
 
 def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[int]:
     is_author = (MEMBERSHIP.c.group_id == OBJECTION.c.group_id) & (
-        MEMBERSHIP.c.number == OBJECTION.c.raised_by
+        MEMBERSHIP.c.number == OBJECTION.c.author_number
     )
     query = sa.select(MEMBERSHIP.c.person_id).distinct().join(OBJECTION, is_author)
     return list(session.scalars(query.where(_IS_COMMENT, is_about(poll_id), condition)))
@@ -258,7 +258,7 @@ def respond_to_identical(
     query = (
         sa.update(ObjectionRow)
         .where(_match_identical(poll_id, objection_id, text))
-        .values(state=state, resolution=resolution, responded_by=responded_by, response_seq=response_seq)
+        .values(state=state, resolution=resolution, responder_number=responded_by, response_seq=response_seq)
     )
     return len(session.exec(query.returning(col(ObjectionRow.id))).all())
 
@@ -284,7 +284,7 @@ def hide_identical(
     query = (
         sa.update(ObjectionRow)
         .where(_match_identical(poll_id, objection_id, text))
-        .values(state=ObjectionStatus.HIDDEN, ruled_by=ruled_by, ruling_seq=ruling_seq)
+        .values(state=ObjectionStatus.HIDDEN, ruled_by_number=ruled_by, ruling_seq=ruling_seq)
     )
     return len(session.exec(query.returning(col(ObjectionRow.id))).all())
 
@@ -299,9 +299,9 @@ class HiddenComments(NamedTuple):
 
 def list_hidden(session: Session, poll_id: int) -> list[HiddenComments]:
     """List the rulings that hid comments on a poll, oldest first."""
-    ruling = OBJECTION.c.group_id, OBJECTION.c.ruled_by, OBJECTION.c.ruling_seq
+    ruling = OBJECTION.c.group_id, OBJECTION.c.ruled_by_number, OBJECTION.c.ruling_seq
     reason = personal_text_column(OBJECTION.c.group_id, OBJECTION.c.ruling_seq, "ruling")
-    query = sa.select(sa.func.count(), name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by), reason)
+    query = sa.select(sa.func.count(), name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by_number), reason)
     is_hidden = _IS_COMMENT, OBJECTION.c.state == ObjectionStatus.HIDDEN
     statement = query.where(is_about(poll_id), *is_hidden).group_by(*ruling).order_by(OBJECTION.c.ruling_seq)
     return [HiddenComments(*row) for row in session.exec(statement).all()]

@@ -59,8 +59,9 @@ _UNRESOLVED = (ObjectionStatus.OPEN, ObjectionStatus.ANSWERED)
 class ObjectionBase(Model):
     """The columns of an objection or a comment.
 
-    A person has at most one objection and one confirmed comment on a poll. `raised_by`, `responded_by` and
-    `ruled_by` are participant numbers. Columns about a response or a ruling are 0 or empty until there is one.
+    A person has at most one objection and one confirmed comment on a poll. The author, the responder and
+    whoever ruled on it are given by participant number. Columns about a response or a ruling are 0 or empty
+    until there is one.
     """
 
     id: int = Field(default=None, primary_key=True)
@@ -100,14 +101,14 @@ class ObjectionRow(ObjectionBase, table=True):
     __tablename__ = "objection"
     __table_args__ = (
         sa.UniqueConstraint("group_id", "number"),
-        sa.Index("ix_objection_poll_id", "poll_id", "raised_by"),
+        sa.Index("ix_objection_poll_id", "poll_id", "author_number"),
         sa.Index(
             "ix_objection_own",
             "poll_id",
-            "raised_by",
+            "author_number",
             "kind",
             unique=True,
-            sqlite_where=sa.text("NOT unconfirmed"),
+            sqlite_where=sa.text("NOT is_unconfirmed"),
         ),
         sa.Index("ix_objection_public_comment", "group_id", "is_public_comment", "state"),
         sa.Index("ix_objection_state", "group_id", "kind", "state"),
@@ -279,19 +280,19 @@ def _text_column(seq: sa.ColumnElement[Any], field: str) -> sa.ColumnElement[str
 
 _AUTHOR = MEMBERSHIP.alias("author")
 _BY_GUEST = sa.exists().where(
-    _AUTHOR.c.id == select_latest_membership_id(OBJECTION.c.group_id, OBJECTION.c.raised_by),
+    _AUTHOR.c.id == select_latest_membership_id(OBJECTION.c.group_id, OBJECTION.c.author_number),
     _AUTHOR.c.join_method == JoinMethod.GUEST.value,
 )
 OBJECTIONS = sa.select(
     OBJECTION,
-    name_column(OBJECTION.c.group_id, OBJECTION.c.raised_by).label("name"),
+    name_column(OBJECTION.c.group_id, OBJECTION.c.author_number).label("author_name"),
     _BY_GUEST.label("is_guest"),
     _text_column(OBJECTION.c.text_seq, "text").label("text"),
     _text_column(OBJECTION.c.text_seq, "resolve").label("remedy"),
     _text_column(OBJECTION.c.text_seq, "organisation").label("organization"),
-    name_column(OBJECTION.c.group_id, OBJECTION.c.responded_by).label("responder_name"),
+    name_column(OBJECTION.c.group_id, OBJECTION.c.responder_number).label("responder_name"),
     _text_column(OBJECTION.c.response_seq, "answer").label("response"),
-    name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by).label("ruled_by_name"),
+    name_column(OBJECTION.c.group_id, OBJECTION.c.ruled_by_number).label("ruled_by_name"),
     _text_column(OBJECTION.c.ruling_seq, "ruling").label("ruling"),
     POLL.c.key.label("poll_key"),
     POLL.c.number.label("poll_number"),
@@ -300,7 +301,7 @@ OBJECTIONS = sa.select(
     POLL.c.method.label("poll_method"),
     POLL.c.is_check_in,
     QUESTION,
-    POLL.c.proposer.label("proposer"),
+    POLL.c.proposer_number.label("proposer_number"),
     POLL.c.opens_at.label("poll_opened_at"),
     POLL.c.closes_at,
 ).join(POLL, POLL.c.id == OBJECTION.c.poll_id)
@@ -336,14 +337,18 @@ def find_by_key(session: Session, group_id: int, key: str) -> Objection | None:
 
 def find_by_author(session: Session, poll_id: int, participant: int, kind: str) -> Objection | None:
     """Return a participant's objection or confirmed comment on a poll, or None."""
-    own = OBJECTION.c.raised_by == participant, OBJECTION.c.kind == kind, ~OBJECTION.c.unconfirmed
+    own = OBJECTION.c.author_number == participant, OBJECTION.c.kind == kind, ~OBJECTION.c.is_unconfirmed
     query = OBJECTIONS.where(OBJECTION.c.poll_id == poll_id, *own)
     return _find_objection(session, query)
 
 
 def find_latest_unconfirmed(session: Session, poll_id: int, participant: int) -> Objection | None:
     """Return the latest unconfirmed comment on a poll that came from a participant's address, or None."""
-    theirs = OBJECTION.c.poll_id == poll_id, OBJECTION.c.raised_by == participant, OBJECTION.c.unconfirmed
+    theirs = (
+        OBJECTION.c.poll_id == poll_id,
+        OBJECTION.c.author_number == participant,
+        OBJECTION.c.is_unconfirmed,
+    )
     query = OBJECTIONS.where(*theirs, ~_IS_OBJECTION).order_by(_NEWEST_FIRST).limit(1)
     return _find_objection(session, query)
 
@@ -413,7 +418,7 @@ def list_unresolved_for_participant(session: Session, group_id: int, participant
     supported = sa.exists().where(SUPPORTS, OBJECTION_SUPPORTER.c.participant == participant)
     is_unresolved = OBJECTION.c.state.in_(_UNRESOLVED), POLL.c.state == "open"
     query = OBJECTIONS.where(OBJECTION.c.group_id == group_id, *is_unresolved)
-    statement = query.where((OBJECTION.c.raised_by == participant) | supported).order_by(OBJECTION.c.id)
+    statement = query.where((OBJECTION.c.author_number == participant) | supported).order_by(OBJECTION.c.id)
     return _list_objections(session, statement)
 
 
@@ -472,9 +477,9 @@ _PROPOSER_RESPONDS = (
     sa.exists()
     .where(
         _PROPOSER.c.group_id == OBJECTION.c.group_id,
-        _PROPOSER.c.number == POLL.c.proposer,
+        _PROPOSER.c.number == POLL.c.proposer_number,
         _PROPOSER.c.ended_at.is_(None),
-        _PROPOSER.c.number != OBJECTION.c.raised_by,
+        _PROPOSER.c.number != OBJECTION.c.author_number,
     )
     .correlate(OBJECTION, POLL)
 )
@@ -482,8 +487,8 @@ _IS_RESPONDER = sa.exists().where(
     MEMBERSHIP.c.group_id == OBJECTION.c.group_id,
     MEMBERSHIP.c.person_id == _PERSON_ID,
     IS_ACTIVE,
-    OBJECTION.c.raised_by != MEMBERSHIP.c.number,
-    (POLL.c.proposer == MEMBERSHIP.c.number) | (IS_FACILITATOR & ~_PROPOSER_RESPONDS),
+    OBJECTION.c.author_number != MEMBERSHIP.c.number,
+    (POLL.c.proposer_number == MEMBERSHIP.c.number) | (IS_FACILITATOR & ~_PROPOSER_RESPONDS),
 )
 _TO_ANSWER = (
     OBJECTIONS.where(
@@ -516,7 +521,7 @@ def _is_person(participant: sa.Column[Any]) -> sa.ColumnElement[bool]:
 
 _BY_AUTHOR = (
     OBJECTIONS.where(
-        OBJECTION.c.state == sa.bindparam("state"), _TO_DECIDE, _is_person(OBJECTION.c.raised_by)
+        OBJECTION.c.state == sa.bindparam("state"), _TO_DECIDE, _is_person(OBJECTION.c.author_number)
     )
     .order_by(*_BY_DEADLINE)
     .limit(_LIMIT)
@@ -545,7 +550,7 @@ _RESOLVED_BY = (
     OBJECTIONS.where(
         OBJECTION.c.resolution == sa.bindparam("resolution"), OBJECTION.c.state == ObjectionStatus.RESOLVED
     )
-    .where(POLL.c.state == "open", _is_person(OBJECTION.c.responded_by))
+    .where(POLL.c.state == "open", _is_person(OBJECTION.c.responder_number))
     .order_by(OBJECTION.c.id)
     .limit(_LIMIT)
 )
@@ -591,9 +596,9 @@ def list_unanswered(session: Session, group_id: int) -> list[Objection]:
 
 def count_comments_since(session: Session, group_id: int, participant: int, since: datetime) -> int:
     """Count a participant's confirmed comments since a given time."""
-    theirs = OBJECTION.c.group_id == group_id, OBJECTION.c.raised_by == participant, ~_IS_OBJECTION
+    theirs = OBJECTION.c.group_id == group_id, OBJECTION.c.author_number == participant, ~_IS_OBJECTION
     query = sa.select(sa.func.count()).where(
-        *theirs, ~OBJECTION.c.unconfirmed, OBJECTION.c.raised_at >= since
+        *theirs, ~OBJECTION.c.is_unconfirmed, OBJECTION.c.raised_at >= since
     )
     return session.scalars(query).one()
 
@@ -667,7 +672,7 @@ def restore_status(session: Session, objection_id: int, state: ObjectionStatus) 
 def move_to_member(session: Session, poll_id: int, alternate: int, member: int) -> None:
     """Transfer an alternate's objections to a poll to the member whom they represented."""
     theirs = is_about(poll_id), col(ObjectionRow.raised_by) == alternate, _IS_OBJECTION
-    session.exec(sa.update(ObjectionRow).where(*theirs).values(raised_by=member))
+    session.exec(sa.update(ObjectionRow).where(*theirs).values(author_number=member))
 
 
 def set_support(session: Session, objection_id: int, participant: int, *, is_withdrawn: bool = False) -> None:

@@ -166,9 +166,9 @@ def _list_voters(
             sa.func.coalesce(STAKEHOLDER.c.name, ""),
             on_record_date(VOTER_HISTORY.c.affiliation, past.c.affiliation),
             ~(has_alternate & voter_rolls.is_away(MEMBERSHIP.c.id, opens_at, closes_at)),
-            MEMBERSHIP.c.deactivated_at.is_not(None) & ~MEMBERSHIP.c.lost_role,
+            MEMBERSHIP.c.deactivated_at.is_not(None) & ~MEMBERSHIP.c.has_lost_platform_role,
             IS_ACTIVE & has_vote(MEMBERSHIP),
-            sa.case((MEMBERSHIP.c.invitation != InvitationStatus.NONE.value, MEMBERSHIP.c.held_since)),
+            sa.case((MEMBERSHIP.c.invitation_status != InvitationStatus.NONE.value, MEMBERSHIP.c.held_since)),
         )
         .select_from(past)
         .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == stakeholder_id)
@@ -179,7 +179,7 @@ def _list_voters(
             past.c.ended_at.is_(None) | (past.c.ended_at > record_date),
             past.c.deactivated_at.is_(None) | (past.c.deactivated_at > record_date),
             on_record_date(VOTER_HISTORY.c.had_vote, has_vote(past)),
-            MEMBERSHIP.c.ended_at.is_(None) | MEMBERSHIP.c.removed | MEMBERSHIP.c.lost_role,
+            MEMBERSHIP.c.ended_at.is_(None) | MEMBERSHIP.c.is_removed | MEMBERSHIP.c.has_lost_platform_role,
             HAS_OWN_ACCOUNT,  # A coordinator decides who uses any other membership.
         )
         .order_by(past.c.id)
@@ -218,7 +218,7 @@ def freeze_office_roll(session: Session, poll_id: int, roll: OfficeRoll) -> None
             "role": voter.role,
             "region": voter.region,
             "affiliation": voter.affiliation,
-            "available": voter.is_available,
+            "is_available": voter.is_available,
             "exclusion": ExclusionReason.GONE if voter.is_deactivated else ExclusionReason.NONE,
         }
         for voter in roll.voters

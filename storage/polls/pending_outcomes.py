@@ -15,7 +15,7 @@ from storage.polls.states import PollStatus
 
 
 class PendingOutcomeRow(Model, table=True):
-    """A poll or item whose outcome has been pending from `since` on, and must be declared by `due_at`."""
+    """A poll or item whose outcome is pending, and must be declared by `due_at`."""
 
     __tablename__ = "pending_outcome"
 
@@ -42,10 +42,14 @@ class PendingOutcome(NamedTuple):
 
 _PENDING = (
     sa.select(
-        PENDING_OUTCOME.c.group_id, PENDING_OUTCOME.c.since, PENDING_OUTCOME.c.due_at, POLL.c.key, QUESTION
+        PENDING_OUTCOME.c.group_id,
+        PENDING_OUTCOME.c.pending_since,
+        PENDING_OUTCOME.c.due_at,
+        POLL.c.key,
+        QUESTION,
     )
     .join_from(PENDING_OUTCOME, POLL, POLL.c.id == PENDING_OUTCOME.c.poll_id)
-    .order_by(PENDING_OUTCOME.c.since, PENDING_OUTCOME.c.poll_id)
+    .order_by(PENDING_OUTCOME.c.pending_since, PENDING_OUTCOME.c.poll_id)
 )
 
 
@@ -78,18 +82,22 @@ def mark_pending(session: Session, poll_id: int, group_id: int, since: datetime,
     """Mark a poll's outcome as pending, replacing any earlier dates."""
     session.exec(
         upsert(session, PendingOutcomeRow),
-        params={"poll_id": poll_id, "group_id": group_id, "since": since, "due_at": due_at},
+        params={"poll_id": poll_id, "group_id": group_id, "pending_since": since, "due_at": due_at},
     )
 
 
 def mark_items_pending(session: Session, parent_id: int) -> None:
     """Mark the closed items of a multipart poll as pending too, with the poll's dates."""
     items = (
-        sa.select(POLL.c.id, PENDING_OUTCOME.c.group_id, PENDING_OUTCOME.c.since, PENDING_OUTCOME.c.due_at)
+        sa.select(
+            POLL.c.id, PENDING_OUTCOME.c.group_id, PENDING_OUTCOME.c.pending_since, PENDING_OUTCOME.c.due_at
+        )
         .join_from(POLL, PENDING_OUTCOME, PENDING_OUTCOME.c.poll_id == POLL.c.parent_id)
         .where(POLL.c.parent_id == parent_id, POLL.c.state == PollStatus.CLOSED)
     )
-    session.exec(sa.insert(PENDING_OUTCOME).from_select(["poll_id", "group_id", "since", "due_at"], items))
+    session.exec(
+        sa.insert(PENDING_OUTCOME).from_select(["poll_id", "group_id", "pending_since", "due_at"], items)
+    )
 
 
 def clear_pending(session: Session, poll_id: int) -> None:

@@ -22,7 +22,7 @@ from storage.polls.voter_rolls import ROLL_ENTRY, RollEntryRow, is_participant, 
 
 _PARENT = POLL.alias("parent")
 _ITEM_BALLOT = BALLOT.alias("item_ballot")
-_IS_COUNTED = contains_digest(POLL.c.text_versions, _ITEM_BALLOT.c.digest)
+_IS_COUNTED = contains_digest(POLL.c.text_versions, _ITEM_BALLOT.c.text_digest)
 
 
 def _select_ids(parent_id: int) -> SelectOfScalar[int]:
@@ -83,7 +83,7 @@ def sync_with_parent(session: Session, parent_id: int) -> None:
     """Copy a poll's state, schedule, rules and roll sizes to its items that have not ended."""
     inherited = {
         name: sa.select(_PARENT.c[name]).where(_PARENT.c.id == parent_id).scalar_subquery()
-        for name in ("state", "roll_sizes", "rules", "reserved_votes", "binding", "opens_at", "closes_at")
+        for name in ("state", "roll_sizes", "rules", "reserved_votes", "is_binding", "opens_at", "closes_at")
     }
     session.exec(sa.update(PollRow).where(_is_active(parent_id)).values(inherited))
 
@@ -132,7 +132,7 @@ _RECUSAL = ROLL_ENTRY.alias("recusal")
 
 def count_item_recusals(session: Session, parent_id: int) -> list[ItemRecusalCount]:
     """Count the recusals from each item that has not ended, by stakeholder group."""
-    available = func.count(sa.case((ROLL_ENTRY.c.available, 1)))
+    available = func.count(sa.case((ROLL_ENTRY.c.is_available, 1)))
     query = (
         sa.select(_RECUSAL.c.poll_id, ROLL_ENTRY.c.stakeholder, func.count(), available)
         .join_from(
@@ -242,7 +242,7 @@ def list_item_votes(session: Session, parent_id: int, membership_id: int, number
         .correlate_except(OBJECTION_SUPPORTER)
     )
     objects = sa.exists().where(
-        OBJECTION.c.poll_id == POLL.c.id, IS_UNRESOLVED, (OBJECTION.c.raised_by == number) | supports
+        OBJECTION.c.poll_id == POLL.c.id, IS_UNRESOLVED, (OBJECTION.c.author_number == number) | supports
     )
     columns = (
         POLL.c.id,
@@ -331,7 +331,7 @@ def move_votes(
         ~has_voted,
         ~is_recused_from_item(BALLOT.c.poll_id, new_membership_id),
     )
-    session.exec(query.values(membership_id=new_membership_id, entered_by=entered_by))
+    session.exec(query.values(membership_id=new_membership_id, entered_by_number=entered_by))
 
 
 # Voters who have not voted on every item
@@ -340,9 +340,9 @@ def move_votes(
 def set_ballot_progress(
     session: Session, parent_id: int, membership_id: int, unfinished: bool, changed_seq: int
 ) -> None:
-    """Set `unfinished` and `changed_seq` on a membership's ballot on the parent poll, without reading it first."""
+    """Set `is_unfinished` and `changed_seq` on a membership's ballot on the parent poll, without reading it first."""
     own = col(Ballot.poll_id) == parent_id, col(Ballot.membership_id) == membership_id
-    session.exec(sa.update(Ballot).where(*own).values(unfinished=unfinished, changed_seq=changed_seq))
+    session.exec(sa.update(Ballot).where(*own).values(is_unfinished=unfinished, changed_seq=changed_seq))
 
 
 def _select_pending(parent_id: int, *, silence_assents: bool) -> sa.Select[*tuple[Any, ...]]:
@@ -350,7 +350,7 @@ def _select_pending(parent_id: int, *, silence_assents: bool) -> sa.Select[*tupl
 
     With `silence_assents`, silence counts as agreement, so only a ballot on an earlier text needs a new vote.
     """
-    has_ballot = _ITEM_BALLOT.c.digest.is_not(None)
+    has_ballot = _ITEM_BALLOT.c.text_digest.is_not(None)
     needs_vote = has_ballot & ~_IS_COUNTED if silence_assents else ~has_ballot | ~_IS_COUNTED
     return _select_votable(parent_id, BALLOT.c.membership_id, POLL.c.id).where(needs_vote).correlate(BALLOT)
 
@@ -358,7 +358,9 @@ def _select_pending(parent_id: int, *, silence_assents: bool) -> sa.Select[*tupl
 def mark_voters_unfinished(session: Session, parent_id: int, item_id: int) -> None:
     """Mark the voters as unfinished who have no ballot on the current text of an item."""
     needs_vote = _select_pending(parent_id, silence_assents=False).where(POLL.c.id == item_id).exists()
-    session.exec(sa.update(BALLOT).where(BALLOT.c.poll_id == parent_id, needs_vote).values(unfinished=True))
+    session.exec(
+        sa.update(BALLOT).where(BALLOT.c.poll_id == parent_id, needs_vote).values(is_unfinished=True)
+    )
 
 
 def mark_voters_finished(
@@ -368,10 +370,10 @@ def mark_voters_finished(
     query = sa.update(BALLOT).where(
         BALLOT.c.poll_id == parent_id,
         BALLOT.c.membership_id.between(first_id, last_id),
-        BALLOT.c.unfinished,
+        BALLOT.c.is_unfinished,
         ~_select_pending(parent_id, silence_assents=silence_assents).exists(),
     )
-    session.exec(query.values(unfinished=False))
+    session.exec(query.values(is_unfinished=False))
 
 
 def list_unfinished_voters(session: Session, parent_id: int, after_id: int, limit: int) -> list[int]:

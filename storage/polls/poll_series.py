@@ -12,7 +12,7 @@ from storage.polls.states import PollStatus
 
 
 class PollRecurrence(Model, table=True):
-    """The recurrence of a poll, in its time zone. Intervals are counted from `anchor`, the first occurrence."""
+    """The recurrence of a poll, in its time zone. Intervals are counted from `series_starts_at`."""
 
     __tablename__ = "poll_recurrence"
 

@@ -63,7 +63,7 @@ def get_combined_turnout(session: Session, group_id: int, since: datetime) -> Co
 
 
 def count_open_votes(session: Session, group_id: int) -> list[StakeholderVoteCount]:
-    """Count each stakeholder group's valid votes in open polls, including secret ones."""
+    """Count each stakeholder group's valid votes in open polls, including secret ones but not check-ins."""
 
     def select_votes(votes: sa.Table) -> sa.Select[str]:
         return (
@@ -77,7 +77,7 @@ def count_open_votes(session: Session, group_id: int) -> list[StakeholderVoteCou
             .where(POLL.c.group_id == group_id, _IS_OPEN, _IS_PROPOSAL)
         )
 
-    by_name = select_votes(BALLOT).where(contains_digest(POLL.c.text_versions, BALLOT.c.digest))
+    by_name = select_votes(BALLOT).where(contains_digest(POLL.c.text_versions, BALLOT.c.text_digest))
     votes = sa.union_all(by_name, select_votes(SECRET_VOTER)).subquery()
     query = sa.select(votes.c.stakeholder, sa.func.count()).group_by(votes.c.stakeholder)
     return [StakeholderVoteCount(*row) for row in session.exec(query).all()]
@@ -94,7 +94,7 @@ def list_with_deadline(session: Session, group_id: int, since: datetime) -> list
     query = (
         sa.select(
             POLL,
-            sa.func.count().label("entry_count"),
+            sa.func.count().label("audit_entry_count"),
             sa.func.max(AUDIT_ENTRY.c.created_at).label("changed_at"),
         )
         .join(AUDIT_ENTRY, about_poll)

@@ -55,7 +55,7 @@ def get_roll_roles(session: Session, poll_id: int, number: int) -> tuple[str, ..
 def limit_roll_roles(session: Session, poll_id: int, number: int, possible: Collection[str]) -> None:
     """Limit the roles of a voter who joined the roll late to those that they could have had at the opening."""
     roles = tuple(role for role in get_roll_roles(session, poll_id, number) if role in possible)
-    session.exec(sa.update(RollEntryRow).where(_match_entry(poll_id, number)).values(roles=roles))
+    session.exec(sa.update(RollEntryRow).where(_match_entry(poll_id, number)).values(platform_role_ids=roles))
 
 
 def set_roll_stakeholder(session: Session, poll_id: int, number: int, stakeholder: str) -> None:

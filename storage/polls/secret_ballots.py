@@ -141,7 +141,7 @@ def cast_secret_ballot(
         params={
             "poll_id": poll_id,
             "tag": own_tag,
-            "choice": BallotCipher(secret).encrypt(choice, own_tag, nonce_seed),
+            "encrypted_choice": BallotCipher(secret).encrypt(choice, own_tag, nonce_seed),
         },
     )
 

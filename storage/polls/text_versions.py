@@ -95,7 +95,13 @@ def parse_text_versions(stored: str) -> TextVersions:
 
 def format_text_versions(versions: TextVersions) -> str:
     """Serialize digests for the `text_versions` column."""
-    return _as_stored({"current": versions.current, "older": versions.older, "shown": versions.shown})
+    return _as_stored(
+        {
+            "current_digests": versions.current,
+            "older_digests": versions.older,
+            "button_digests": versions.shown,
+        }
+    )
 
 
 class ExtraPollTexts(Model):

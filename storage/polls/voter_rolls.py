@@ -190,13 +190,17 @@ def count_quorum_base(
     Members who admitted themselves since `new_since` are left out. Members who were removed or made observers since
     then still count, so that nobody can decide alone by sending the others away.
     """
-    was_removed = MEMBERSHIP.c.removed & (MEMBERSHIP.c.ended_at > new_since)
+    was_removed = MEMBERSHIP.c.is_removed & (MEMBERSHIP.c.ended_at > new_since)
     was_demoted = (
         IS_CURRENT
         & (MEMBERSHIP.c.reviewed_at > new_since)
         & (MEMBERSHIP.c.joined_at < MEMBERSHIP.c.reviewed_at)
     )
-    lost_vote = ~MEMBERSHIP.c.pending & ~IS_DEACTIVATED & sa.case((_HAS_VOTE, was_removed), else_=was_demoted)
+    lost_vote = (
+        ~MEMBERSHIP.c.is_pending_approval
+        & ~IS_DEACTIVATED
+        & sa.case((_HAS_VOTE, was_removed), else_=was_demoted)
+    )
     query = select(func.count()).where(
         MEMBERSHIP.c.group_id == group_id,
         MEMBERSHIP.c.number
@@ -214,7 +218,7 @@ def _insert_voters(
     poll_id: int, group_id: int, opens_at: datetime, closes_at: datetime, *conditions: sa.ColumnElement[bool]
 ) -> sa.Insert:
     """Build the statement that copies the memberships that can vote now onto a roll."""
-    roles = sa.type_coerce(ACCOUNT.c.roles, sa.Text)
+    roles = sa.type_coerce(ACCOUNT.c.platform_role_ids, sa.Text)
     of_accounts = sa.select(roles).where(ACCOUNT.c.person_id == MEMBERSHIP.c.person_id)
     most_roles = of_accounts.order_by(func.length(roles).desc()).limit(1).scalar_subquery()
     columns = {
@@ -225,8 +229,8 @@ def _insert_voters(
         "role": MEMBERSHIP.c.role,
         "region": MEMBERSHIP.c.region,
         "affiliation": MEMBERSHIP.c.affiliation,
-        "available": ~is_away(MEMBERSHIP.c.id, opens_at, closes_at),
-        "roles": func.coalesce(sa.case((MEMBERSHIP.c.platform_role_id != "", most_roles)), "[]"),
+        "is_available": ~is_away(MEMBERSHIP.c.id, opens_at, closes_at),
+        "platform_role_ids": func.coalesce(sa.case((MEMBERSHIP.c.platform_role_id != "", most_roles)), "[]"),
     }
     query = sa.select(*columns.values()).select_from(_MEMBERS).where(_can_vote(group_id), *conditions)
     return sa.insert(ROLL_ENTRY).from_select(list(columns), query, include_defaults=False)
@@ -297,7 +301,7 @@ def find_voting_membership_id(session: Session, poll_id: int, number: int) -> in
 
 def list_roll_sections(session: Session, poll_id: int) -> list[RollSection]:
     """List those who take part, grouped by stakeholder group and availability."""
-    section = ROLL_ENTRY.c.stakeholder, ROLL_ENTRY.c.available
+    section = ROLL_ENTRY.c.stakeholder, ROLL_ENTRY.c.is_available
     # Fetching thousands of rows would take three times as long.
     joined = func.aggregate_strings(sa.cast(ROLL_ENTRY.c.number, sa.Text), ",")
     query = sa.select(*section, joined).where(ROLL_ENTRY.c.poll_id == poll_id, TAKES_PART).group_by(*section)
@@ -332,4 +336,4 @@ def count_removed(session: Session, poll_id: int) -> int:
     query = select(func.count()).select_from(
         ROLL_ENTRY.join(MEMBERSHIP, MEMBERSHIP.c.id == ROLL_ENTRY.c.membership_id)
     )
-    return session.exec(query.where(ROLL_ENTRY.c.poll_id == poll_id, MEMBERSHIP.c.removed)).one()
+    return session.exec(query.where(ROLL_ENTRY.c.poll_id == poll_id, MEMBERSHIP.c.is_removed)).one()

@@ -45,7 +45,7 @@ class TurnHolder(NamedTuple):
 
 
 class PoolMember(NamedTuple):
-    """A member who is eligible for a rotation, `since` they joined the group or opted back in."""
+    """A member who is eligible for a rotation, since they joined the group or opted back in."""
 
     number: int
     name: str
@@ -100,7 +100,7 @@ def get_pool_members(
             sa.func.coalesce(MEMBERSHIP.c.stakeholder_id, 0),
             MEMBERSHIP.c.region,
             sa.case(
-                (ROTATION_OPT_OUT.c.since > MEMBERSHIP.c.joined_at, ROTATION_OPT_OUT.c.since),
+                (ROTATION_OPT_OUT.c.changed_at > MEMBERSHIP.c.joined_at, ROTATION_OPT_OUT.c.changed_at),
                 else_=MEMBERSHIP.c.joined_at,
             ),
             sa.func.coalesce(ROTATION_OPT_OUT.c.is_opted_out, sa.false()),
@@ -119,7 +119,7 @@ def get_pool_members(
     else:
         stakeholder = STAKEHOLDER.alias()
         has_stakeholders = sa.exists().where(
-            stakeholder.c.group_id == rotation.group_id, ~stakeholder.c.closed
+            stakeholder.c.group_id == rotation.group_id, ~stakeholder.c.is_closed
         )
         query = query.where(is_established, MEMBERSHIP.c.stakeholder_id.is_not(None) | ~has_stakeholders)
     members = {row.number: PoolMember(*row) for row in session.exec(query).all()}
@@ -153,7 +153,7 @@ def set_opt_out(
             "rotation_id": rotation_id,
             "participant": participant,
             "is_opted_out": is_opted_out,
-            "since": now,
+            "changed_at": now,
         },
     )
 

@@ -42,7 +42,7 @@ class Rotation(Model, table=True):
     """The address of a role or user group that moves with each turn. `platform_role_name` is like "@facilitator"."""
     platform_role_name: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
     participants: StoredText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The numbers of the participants, if they were named individually. Otherwise `pool` applies."""
+    """The numbers of the participants, if they were named individually. Otherwise `stakeholder_group_ids` applies."""
     draw_pool: StoredText = ""
     """The participants of the latest draw, in their announced order."""
     draw_sources: StoredText = ""
@@ -114,7 +114,7 @@ class FailedRoleSync(NamedTuple):
     name: str
 
 
-_IS_REFUSED = (OUTBOX.c.address == ROTATION.c.platform_role) & IS_FAILED & ~ROTATION.c.ended
+_IS_REFUSED = (OUTBOX.c.address == ROTATION.c.platform_role_address) & IS_FAILED & ~ROTATION.c.has_ended
 INBOX_QUERY = select_in_own_groups(ROTATION, IS_COORDINATOR).join(OUTBOX, _IS_REFUSED)
 """The inbox query for platform roles that could not be assigned, in the groups that the person coordinates."""
 
@@ -122,7 +122,7 @@ INBOX_QUERY = select_in_own_groups(ROTATION, IS_COORDINATOR).join(OUTBOX, _IS_RE
 def list_failed_role_syncs(session: Session, group_id: int) -> list[FailedRoleSync]:
     """List the platform roles of a group's running rotations that could not be assigned."""
     query = sa.select(
-        ROTATION.c.group_id, ROTATION.c.key, ROTATION.c.platform_role, ROTATION.c.platform_role_name
+        ROTATION.c.group_id, ROTATION.c.key, ROTATION.c.platform_role_address, ROTATION.c.platform_role_name
     ).join(OUTBOX, _IS_REFUSED)
     statement = query.where(ROTATION.c.group_id == group_id).order_by(ROTATION.c.id)
     return [FailedRoleSync(*row) for row in session.exec(statement).all()]

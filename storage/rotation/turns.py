@@ -74,9 +74,9 @@ _HOLDING_STATUSES: Final = (AssigneeStatus.ASKED, AssigneeStatus.CONFIRMED, Assi
 class TurnBase(Model):
     """The columns of a turn.
 
-    `backup_number` is the participant number of the backup, or 0. `sequence` is the revision number for calendars.
-    While a swap is pending, `swap_by` has asked `swap_with` to take the turn, in return for the turn `swap_turn_id` if
-    there is one. Otherwise both are 0.
+    `backup_number` is the participant number of the backup, or 0. While a swap is pending, its requester
+    has asked its partner to take the turn, in return for the turn `swap_turn_id` if there is one. Otherwise
+    both numbers are 0.
     """
 
     id: int = Field(default=None, primary_key=True)
@@ -98,7 +98,7 @@ class TurnBase(Model):
 
 
 class TurnRow(TurnBase, table=True):
-    """A turn of a rotation. Use `edit_turn` to modify one."""
+    """A turn of a rotation. Use `get_row_for_edit` to modify one."""
 
     __tablename__ = "turn"
     __table_args__ = (
@@ -268,7 +268,7 @@ _ACTIVE_FOR_PERSON = _select_turns(
         _OWN_MEMBERSHIP.c.person_id == sa.bindparam("person_id"),
         is_active_membership(_OWN_MEMBERSHIP),
     ),
-    TURN.c.state.in_([TurnStatus.ASSIGNED, TurnStatus.RUNNING]) | (TURN.c.swap_with != 0),
+    TURN.c.state.in_([TurnStatus.ASSIGNED, TurnStatus.RUNNING]) | (TURN.c.swap_partner_number != 0),
 )
 
 
@@ -303,7 +303,7 @@ def make_inbox_query(*states: TurnStatus) -> sa.Select[Any]:
 
 
 def edit_turn(session: Session, turn_id: int, now: datetime) -> TurnRow:
-    """Return a turn's row, marked as changed for calendars. A `Turn` that was read earlier stays as it was."""
+    """Return a turn's row, after advancing its calendar revision. A `Turn` that was read earlier stays as it was."""
     row = session.get_one(TurnRow, turn_id)
     row.changed_at = now
     row.sequence += 1
@@ -350,4 +350,8 @@ def delete_assignments(session: Session, turn_id: int) -> None:
 def cancel_swaps(session: Session, turn_id: int) -> None:
     """Cancel the swap requests that offer this turn or ask for it in return."""
     involved = (col(TurnRow.id) == turn_id) | (col(TurnRow.swap_turn_id) == turn_id)
-    session.exec(sa.update(TurnRow).where(involved).values(swap_by=0, swap_with=0, swap_turn_id=None))
+    session.exec(
+        sa.update(TurnRow)
+        .where(involved)
+        .values(swap_requester_number=0, swap_partner_number=0, swap_turn_id=None)
+    )

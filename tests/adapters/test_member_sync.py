@@ -260,7 +260,7 @@ async def test_sync_loop_continues_after_unexpected_error(
         {running, asyncio.create_task(has_continued.wait())}, return_when=asyncio.FIRST_COMPLETED
     )
     assert running.cancel()
-    assert "a look failed" in caplog.text
+    assert "member sync failed" in caplog.text
 
 
 async def test_members_are_fetched_in_bulk_and_missing_ones_individually(discord_bot: DiscordHarness) -> None:

@@ -132,14 +132,14 @@ def add_ballots(tx: UnitOfWork, poll_id: int, size: int) -> None:
         {
             "poll_id": poll_id,
             "membership_id": number + 2,
-            "digest": digest,
+            "text_digest": digest,
             "choice": ("yes", "no", "abstain")[number % 3],
             "choice_salt": "s" * 23,
             "reason": "",
             "reason_salt": "t" * 23,
-            "entered_by": 0,
+            "entered_by_number": 0,
             "changed_seq": 0,
-            "unfinished": False,
+            "is_unfinished": False,
             "is_inherited": False,
         }
         for number in range(size)

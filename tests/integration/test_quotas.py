@@ -121,7 +121,7 @@ async def test_comment_flood_blocks_neither_members_nor_other_polls(world: World
             "is_public_comment",
         )
         for number in range(2, 501):
-            unique_values = {"key": f"spam {number}", "number": 100 + number, "raised_by": 100 + number}
+            unique_values = {"key": f"spam {number}", "number": 100 + number, "author_number": 100 + number}
             values: dict[str, Any] = first.model_dump(include={*copied_fields}) | unique_values
             tx.add(objections.ObjectionRow(**values))
 

@@ -187,7 +187,7 @@ async def test_interrupted_restore_can_be_repeated(world: World, monkeypatch: py
         raise ConnectionAbortedError
 
     with monkeypatch.context() as patched:
-        patched.setattr(after_restore, "announce_restore", interrupt)
+        patched.setattr(after_restore, "announce_backup_restore", interrupt)
         with pytest.raises(ConnectionAbortedError):
             await restore_from_backup(world, backup)
     with pytest.raises(StorageError, match="This is a copy"):

@@ -93,7 +93,7 @@ async def test_example_package_adds_a_platform_and_a_feature(tmp_path: Path, dat
     ("value", "message"),
     [
         ("no_such_module:feature", "cannot be loaded"),
-        ("json:loads", "is no Feature"),
+        ("json:loads", "is not a Feature"),
         ("commands.action_items:feature", "there is a feature 'action' already"),
     ],
 )

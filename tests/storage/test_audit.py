@@ -242,7 +242,7 @@ def _append_duplicate(tx: UnitOfWork) -> None:
             "group_id": 1,
             "seq": 7,
             "created_at": found.created_at,
-            "actor": found.actor,
+            "actor_number": found.actor,
             "kind": found.kind,
             "subject": found.subject,
             "body": found.body,
@@ -269,7 +269,7 @@ TAMPERING = {
     "no JSON": _make_update(body="x", hash=audit_chain.hash_entry("x")),
     "a fact, and its hash": _rewrite_with_valid_hash,
     "another moment beside the entry": _make_update(created_at=START - timedelta(days=1)),
-    "somebody else beside the entry": _make_update(actor=2),
+    "somebody else beside the entry": _make_update(actor_number=2),
     "another kind beside the entry": _make_update(kind="tea.stolen"),
     "another subject beside the entry": _make_update(subject="C-9"),
     "one deleted in the middle": _make_delete(5),
@@ -307,7 +307,7 @@ async def test_verification_of_a_long_log_is_incremental(
     audited_world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Only new entries are read, until the whole log is verified again an hour later."""
-    monkeypatch.setattr(verification, "MAX_UNCACHED_ENTRIES", 3)
+    monkeypatch.setattr(verification, "MAX_ENTRIES_ALWAYS_VERIFIED", 3)
     read = Counter[int]()
     entries = audit.iter_entries
 

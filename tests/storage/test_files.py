@@ -171,7 +171,7 @@ async def test_disk_error_is_reported_after_sqlite_rolls_back(tmp_path: Path) ->
 
     try:
         for run in (store.read, store.write):
-            with pytest.raises(StorageError, match="The disk refuses"):
+            with pytest.raises(StorageError, match="A disk error"):
                 await run(fail)
     finally:
         store.close()

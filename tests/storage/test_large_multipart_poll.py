@@ -22,9 +22,12 @@ pytestmark = pytest.mark.threads
 
 PEOPLE, ITEMS = 5_000, 100
 JOB_KINDS = "poll check", "poll expire", "meeting remind", "member invited", "rota start"
-SELECT_BALLOTS = "SELECT poll_id, membership_id, digest, choice, choice_salt FROM ballot ORDER BY poll_id"
+SELECT_BALLOTS = (
+    "SELECT poll_id, membership_id, text_digest, choice, choice_salt FROM ballot ORDER BY poll_id"
+)
 COPY_BALLOT = """
-    INSERT INTO ballot (poll_id, membership_id, digest, choice, choice_salt, reason, reason_salt, entered_by)
+    INSERT INTO ballot
+        (poll_id, membership_id, text_digest, choice, choice_salt, reason, reason_salt, entered_by_number)
     SELECT ?1, id, ?3, ?4, ?5, '', '', 0 FROM membership WHERE id != ?2 ORDER BY id
 """
 

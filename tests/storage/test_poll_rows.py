@@ -55,7 +55,7 @@ async def test_undo_restores_every_column(world: World, line: str, parts: str) -
     def dump(session: UnitOfWork) -> list[dict[str, object]]:
         poll = get_poll(session)
         return [
-            each.model_dump(exclude={"shared", "voter"})
+            each.model_dump(exclude={"reader_independent", "voter"})
             for each in (poll, *polls.list_items(session, poll.id))
         ]
 

@@ -327,7 +327,7 @@ async def test_readers_cannot_write(store: Store) -> None:
         lambda tx: tx.add(Account(ref="console:local/zoe", person_id=1)),
     ]
     for write in writes:
-        with pytest.raises(RuntimeError, match="declared to read only"):
+        with pytest.raises(RuntimeError, match="read-only transaction tried to write"):
             await store.read(write)
     # The database itself also rejects writes.
     connection = store.database.connect(writes=False)

@@ -70,7 +70,7 @@ async def test_value_moved_to_another_key_is_rejected(store: Store) -> None:
     await vault.put("slack", "T1", "xoxb-1")
     moved = sa.update(VAULT).values(key="T2")
     await store.write(lambda tx: tx.exec(moved).rowcount)
-    with pytest.raises(UnavailableError, match="does not stand where it was put"):
+    with pytest.raises(UnavailableError, match="was moved to another row"):
         await vault.get("slack", "T2")
 
 

@@ -13,7 +13,7 @@ from storage.db.registry import metadata
 from storage.engine.outbox import JOB, OUTBOX
 from storage.polls.polls import POLL
 
-_REFERENCE_COLUMNS: Final = {OUTBOX.c.subject, OUTBOX.c.address, POLL.c.result_subject}
+_REFERENCE_COLUMNS: Final = {OUTBOX.c.subject, OUTBOX.c.address, POLL.c.result_message_subject}
 """Columns that hold the key or address of something that is also copied."""
 _DUE_COLUMNS: Final = {JOB.c.due_at, JOB.c.available_at}
 _FAR_FUTURE: Final = "9999-12-31 00:00:00.000000+00:00"

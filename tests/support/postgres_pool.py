@@ -82,7 +82,7 @@ class PostgresPool:
             patch.setattr(psycopg, "connect", _PooledConnection.connect)
             patch.setattr(Database, "connect", connect)
             patch.setattr(Database, "get_session_engine", get_cached_engine)
-            patch.setattr(Database, "read_version", version)
+            patch.setattr(Database, "read_schema_version", version)
             yield
 
     def _connect(self, database: Database, writes: bool) -> _PooledConnection:

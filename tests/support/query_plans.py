@@ -18,17 +18,17 @@ GROWING_TABLES: Final = metadata.tables.keys() - {"outage", "erasure_secret", "l
 """All tables except those whose rows are short-lived."""
 FULL_SCAN_FUNCTIONS: Final = {
     "groups.groups.has_groups": "whether there is any group: one row is read",
-    "integrations.recipients.pause_all": "a backup is restored",
-    "engine.job_queue._renew_polls_without_key": "as `secret_ballots.list_polls_without_secret`",
+    "integrations.recipients.pause_for_all_groups": "a backup is restored",
+    "engine.job_queue._renew_polls_without_key": "as `secret_ballots.list_poll_keys_without_secret`",
     "groups.groups.list_group_ids": "a backup is restored",
     "groups.groups.list_group_names": "an export from a terminal that names no group",
     "groups.groups.list_public_groups": "the first page of the web: public groups only, and so many at most",
     "engine.outbox.release_all_leases": "once, at the start",
-    "account.delivery_log.drop_unqueued": "a backup is restored",
+    "account.delivery_log.drop_orphaned_notifications": "a backup is restored",
     "account.delivery_log.list_log_entries": "an operator asks for the delivery log",
-    "engine.outbox.mark_unposted_uncertain": "a backup is restored",
-    "polls.secret_ballots.list_polls_without_secret": "once, at the start, and after an outage of PostgreSQL",
-    "engine.vault.delete_key": "an account is erased",
+    "engine.outbox.mark_unposted_cards_uncertain": "a backup is restored",
+    "polls.secret_ballots.list_poll_keys_without_secret": "once, at the start, and after an outage of PostgreSQL",
+    "engine.vault.delete_in_all_namespaces": "an account is erased",
 }
 """Functions that may scan a table, each with the reason."""
 FULL_SCAN_MODULES: Final = (

@@ -124,7 +124,7 @@ class SqlitePool:
             patch.setattr(
                 Database, "connect", lambda database, writes: self._connect(database, writes=writes)
             )
-            patch.setattr(Database, "read_version", partialmethod(partial(self._version)))
+            patch.setattr(Database, "read_schema_version", partialmethod(partial(self._version)))
             patch.setattr(Database, "get_session_engine", get_cached_engine)
             patch.setattr(bootstrap, "Store", SameThreadStore)
             url = self._reset()

@@ -70,7 +70,10 @@ class HtmlMarkup:
         return "".join((*written, escape(text[position:])))
 
     def render_code(self, text: str, locale: UserLocale) -> str:
-        """Render a short id as a link to its page, and other code with `render_command`."""
+        """Render a short id as a link to its page, and other code with `command_renderer`.
+
+        A short id is not linked on its own page, or if the group's path is unknown.
+        """
         if not _SHORT_ID.fullmatch(text):
             return self.render_command(text)
         isolated = f"<bdi>{text}</bdi>"
@@ -87,7 +90,7 @@ class HtmlMarkup:
     def render_link(self, rendered: str, target: MessageRef | str) -> str:
         """Link HTML to a URL or to a page of this site.
 
-        Chat messages and the current page are not linked.
+        Chat messages, the current page and HTML that already contains a link are not linked.
         """
         if isinstance(target, str):
             return f'<a href="{escape(target)}">{rendered}</a>'

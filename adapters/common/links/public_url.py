@@ -193,7 +193,9 @@ class PublicUrlMonitor:
             addresses = await asyncio.get_running_loop().getaddrinfo(host, None)
         except ClientConnectorDNSError:
             return CheckResult(
-                "name", f"nobody knows the name {host}", "Give it an A record with this machine's address."
+                "name",
+                f"the host name {host} does not resolve",
+                "Give it an A record with this machine's address.",
             )
         except ClientSSLError:
             remedy = "Look into the log of the proxy. It needs ports 80 and 443 to get one."
@@ -205,10 +207,12 @@ class PublicUrlMonitor:
             return CheckResult("network", f"{url} does not answer this machine", remedy)
         if body.partition(" ")[0] != self._installation_id:
             remedy = "Start Convenor. Let the name lead to this machine, and the proxy to Convenor."
-            return CheckResult("proxy", f"something else than this Convenor answers at {url}", remedy)
+            return CheckResult("proxy", f"another service responds at {url}", remedy)
         if not any(ip_address(str(address[4][0]).partition("%")[0]).is_global for address in addresses):
             remedy = "Open the address once on a phone, without Wi-Fi."
-            return CheckResult("network", f"this machine knows {host} only by an inner address", remedy)
+            return CheckResult(
+                "network", f"{host} resolves only to a private address on this machine", remedy
+            )
         return None
 
 

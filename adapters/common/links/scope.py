@@ -30,7 +30,7 @@ from bot.ports import EXPIRING_NAMESPACE_PREFIX, T
 
 
 def make_inbox_scope(buttons: Iterable[Button], signatures: Mapping[str, CommandSignature]) -> str:
-    """Return the `LinkClaims.scope` for an inbox link in an email with these buttons."""
+    """Return the `LinkClaims.scope_hashes` for an inbox link in an email with these buttons."""
     hashes = (
         _hash_entities(signatures[button.path], dict(button.values))
         for button in buttons
@@ -109,7 +109,7 @@ class LinkScope(Generic[T]):
         return bool(await self._vault.get_all(_make_namespace(page)))
 
     async def mark_used(self, page: LinkClaims) -> None:
-        """Record that a form was submitted through the page's link.
+        """Record the first form submission through the page's link. Do nothing if no link opened the page.
 
         The record is kept until the link expires or the account is erased.
         """

@@ -201,7 +201,7 @@ class SessionManager:
         )
 
     def make_submission_key(self, http_request: HttpRequest) -> str:
-        """Derive an unguessable key from a request, which is the same if the form is submitted twice."""
+        """Derive an unguessable digest from a request, which is the same if the form is submitted twice."""
         return self._links.make_digest(
             f"form {sha256(http_request.path.encode() + http_request.body).hexdigest()}"
         )

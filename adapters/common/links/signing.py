@@ -33,10 +33,10 @@ class LinkPurpose(StrEnum):
     LINK = "link"
     SESSION = "session"
     CALENDAR = "calendar"
-    """Reads the calendar of the group at `group_address`, and nothing else."""
+    """Reads the calendar of the group that `group_slug` names, and nothing else."""
     PAGE = "page"
     FLASH = "said"
-    """Identifies a stored reply. Its `path` is the id of the request."""
+    """Identifies a stored reply. Its `command_path` holds the id of the request."""
     REVERT = "revert"
     """Reverses the email address change that `key` identifies."""
 
@@ -64,7 +64,7 @@ class LinkClaims:
     """The command that a link opens. Empty for the inbox."""
     arguments: Mapping[str, str] = field(default_factory=dict)
     group_address: str = ""
-    """The address of the group that a link or page belongs to. If it is set, entities are named by short id."""
+    """The slug of the group that a link or page belongs to. If it is set, entities are named by short id."""
     email: str = ""
     """The email address that the link was sent to, if it is not yet confirmed as the user's."""
     name: str = ""
@@ -81,7 +81,7 @@ class LinkClaims:
     """For a session: whether it survives closing the browser."""
     can_create_group: bool = False
     scope: str = ""
-    """For a link and its page: space-separated hashes of what it can access after its first use (`LinkScope`)."""
+    """For a link and its page: space-separated hashes of what it can access after its first use."""
     is_restricted: bool = False
     """For a link and its page: whether it is restricted to its scope from the start."""
     expires_on: str = ""

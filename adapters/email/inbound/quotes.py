@@ -47,7 +47,8 @@ _HIDDEN_TAGS: Final = frozenset(("head", "script", "style", "title"))
 def extract_reply_text(text: str, own_address: str) -> str:
     """Return a reply's text without quotations, attribution lines and signature.
 
-    Each paragraph becomes one line. `own_address` is the address from which Convenor sends.
+    Each paragraph becomes one line, and the result is cut to `MAX_REPLY_TEXT_LENGTH` characters.
+    `own_address` is the address from which Convenor sends.
     """
     lines, kept = [*_iter_unquoted_lines(_PGP_HEADER.sub("", text))], list[str]()
     for number, line in enumerate(lines):

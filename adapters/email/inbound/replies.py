@@ -156,4 +156,4 @@ class EmailReplyHandler(Generic[T]):
         if code is ErrorCode.BUSY:
             raise UnavailableError("the database is busy")
         if code in (ErrorCode.INTERNAL_ERROR, ErrorCode.MALFORMED):
-            raise RuntimeError(f"the command {path} did not take it")
+            raise RuntimeError(f"the command {path} failed")

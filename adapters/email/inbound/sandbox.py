@@ -83,7 +83,7 @@ class SandboxedEmailParser:
         assert stdin is not None
         assert stdout is not None
         if is_new and not await stdout.readline():
-            raise OSError("the process that reads e-mails does not start")
+            raise OSError("the email parser process did not start")
         stdin.write(len(raw).to_bytes(4) + raw)
         await stdin.drain()
         return await stdout.readline()

@@ -45,7 +45,10 @@ class ClientAddressResolver:
     """The address of a proxy that has been detected but is not configured."""
 
     def resolve(self, remote: str, headers: CIMultiDictProxy[str]) -> ClientAddress:
-        """Return a request's client address, given the connected peer's address and the headers."""
+        """Return a request's client address, given the connected peer's address and the headers.
+
+        A proxy that is not configured is remembered and logged, and its clients' IP addresses count as unknown.
+        """
         peer = _parse_address(remote)
         if peer is None:
             return ClientAddress("", "")

@@ -94,7 +94,7 @@ class HttpServer:
         A path such as `/in/*` matches everything below it that has no more specific route.
 
         Raises:
-            SettingsError: The server could not bind its port.
+            PlatformSettingsError: The server could not bind its port.
         """
         if not self._is_port_available:
             raise PlatformSettingsError(

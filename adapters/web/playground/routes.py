@@ -316,7 +316,10 @@ class Playground:
         self._news = (Text("Nothing will happen in the next month."),)
 
     def _update_news(self, persona: str) -> bool:
-        """Summarise new posts and messages to other personas, and return whether there were any messages."""
+        """Put new posts and messages to other personas in the status line, and return whether there were any.
+
+        The tour step that advances the clock is completed once a day has passed.
+        """
         messages = self._simulation.recorder.pop_changes()
         other_personas = {make_console_account(name).user: name for name in self._personas if name != persona}
         names = dict.fromkeys(

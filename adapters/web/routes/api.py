@@ -58,9 +58,9 @@ class ApiRequestBody(BaseModel):
     @model_validator(mode="after")
     def _validate_combination(self) -> Self:
         if sum(map(bool, (self.line.strip(), self.path, self.press))) != 1:
-            raise ValueError("not one of line, path and press")
+            raise ValueError("exactly one of line, path and press is required")
         if (self.line and self.values) or (self.draft and not self.path):
-            raise ValueError("a line has its values, and only a form has a draft")
+            raise ValueError("values cannot accompany line, and draft requires path")
         return self
 
 

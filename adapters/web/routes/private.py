@@ -357,7 +357,9 @@ class PrivatePages(Generic[T]):
     async def redirect_to_entity(
         self, http_request: HttpRequest, group_id: str, short_id: str
     ) -> HttpResponse | None:
-        """Redirect a member to an entity's page, from a URL that has the group's id instead of its address.
+        """Redirect a member to an entity's page, from a URL that has the group's id instead of its slug.
+
+        A visitor without a session is redirected to the inbox, where they can sign in.
 
         Returns:
             The redirect, or None if the user is not a member or the entity has no page.

@@ -102,7 +102,7 @@ class PageViewer:
 
 
 EmbeddedFormRenderer = Callable[[HttpRequest, str, Button], Awaitable[Html]]
-"""A function that renders a button's form, given a group's address. The button's values are short ids."""
+"""A function that renders a button's form, given a group's slug. The button's values are short ids."""
 
 
 async def _find_no_viewer(http_request: HttpRequest, group_address: str) -> PageViewer | None:
@@ -115,7 +115,7 @@ class PublicPages(Generic[T]):
     Args:
         engine: Runs the commands that produce the pages.
         url: The site's public URL.
-        find_viewer: Returns the signed-in user, given a request and a group's address.
+        find_viewer: Returns the signed-in user, given a request and a group's slug.
         cache_seconds: How long to cache pages for anonymous visitors.
         sends_email: Whether people can sign in by email.
         layout: The page layout.
@@ -228,7 +228,7 @@ class PublicPages(Generic[T]):
     async def _serve_group_page(
         self, http_request: HttpRequest, match: re.Match[str], viewer: PageViewer | None
     ) -> HttpResponse:
-        """Serve a group's page or file. `match` has the group's address, the page name and the extension."""
+        """Serve a group's page or file. `match` has the group's slug, the page name and the extension."""
         address, page_name, extension = match[1], match[2] or "/", match[3] or ""
         request = self._make_request(http_request, viewer, ChannelRef(WEB_PLATFORM, "", address))
         if extension == "ics" and page_name == "/":

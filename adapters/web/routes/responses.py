@@ -289,7 +289,7 @@ class ResponseRenderer(Generic[T]):
         return None
 
     async def render_inbox_reminder(self, claims: LinkClaims, request: Request, reply: Reply) -> Markup:
-        """Render the number of the user's pending items, with a link to the inbox."""
+        """Render the number of the user's pending items, or a note that they are done, with a link to the inbox."""
         private_request = replace(request, channel=ChannelRef.private(claims.account))
         pending_count = await self.engine.store.read(
             lambda tx: len(

@@ -408,7 +408,10 @@ class SignInPages(Generic[T]):
     async def send_action_notice(
         self, claims: LinkClaims, summary: LazyText, locale: UserLocale, request: Request
     ) -> None:
-        """Email a link's owner about what was done with it, because someone else may have the link."""
+        """Email a link's owner about what was done with it, because someone else may have the link.
+
+        Nothing is sent if the address is unknown, or if the same request was reported in the last five minutes.
+        """
         if self._claim_once(request.id) and (address := await self.get_email_address(claims)):
             ctx = await self._engine.store.read(
                 lambda tx: self._engine.make_context(tx, request, request.arguments)

@@ -50,7 +50,7 @@ def make_user_navigation(signatures: Mapping[str, CommandSignature], ctx: Comman
     menu = tuple(
         (f"/ask/{path.replace(' ', '.')}?{GROUP_PARAM}={group.id}", title) for _, path, title in lists
     )
-    # A group without an address has no home page.
+    # A group without a slug has no home page.
     return Navigation(
         sanitize_text(group.name), "/inbox", menu, account_link=account_link, policy=group.terms
     )

@@ -31,8 +31,8 @@ def render_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     """Render an issue with the poll results of its period, and everything else as it is now.
 
     Returns:
-        The content, or None if the issue, its group or its recipient is gone, or if nothing is left to
-            report to a mailing list.
+        The content, or None if the issue or its recipient no longer exists, the group is closed, or nothing
+            is left to report to a mailing list.
     """
     tx, channel = context.tx, ChannelRef.parse(context.address)
     issue = schedules.find_issue(tx, context.subject)
@@ -60,7 +60,7 @@ def render_issue(context: MessageContext[UnitOfWork]) -> MessageContent | None:
     if channel.is_private:
         blocks = render_for_coordinator(context.registry, tx, content, schedule)
         return MessageContent(blocks, locale, group_ids=(group.id,))
-    if not content.has_news:  # The message was delayed, and its news is out of date.
+    if not content.has_news:  # The message was delayed, and its content is out of date.
         return None
     return MessageContent(
         views.render_weekly_digest(content, format_audit_reference(context.registry, tx, group)),

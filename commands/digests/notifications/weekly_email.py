@@ -57,7 +57,10 @@ def _make_key(group_id: int, end: datetime | None) -> str:
 
 
 def list_weekly_updates(recipient: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
-    """Yield a member's weekly digest, if one is due and has news. Coordinators get their own digest instead."""
+    """Yield a member's weekly digest, if one is due and has anything to report.
+
+    Coordinators get none, because they have their own digest.
+    """
     group, period = recipient.group, None if recipient.is_coordinator else _find_period(recipient)
     if period is None:
         return
@@ -141,7 +144,7 @@ def _format_entry(title: TextArg, text: LazyText) -> LazyText:
 
 
 def _format_update(update: EmailUpdate) -> LazyText:
-    assert update.summary_line is not None, "only the week has none"
+    assert update.summary_line is not None, "only a weekly digest has no summary line"
     return _format_entry(link_title(update.title, update.group_id, update.short_id), update.summary_line)
 
 

@@ -28,7 +28,9 @@ def run_planner(
 ) -> None:
     """Plan a person's notifications, and mention them on pinned cards for what cannot be delivered.
 
-    With `urgent`, new items do not wait for the person's daily message.
+    With `urgent`, new items do not wait for the person's daily message. An email member's next run is
+    scheduled for their weekly digest. For others, today's message is refreshed if it shows items that are
+    no longer pending.
     """
     tx, now = ctx.tx, ctx.now
     pending = collect_pending_items(ctx.registry, tx, now, settings)
@@ -52,7 +54,7 @@ def run_planner(
 
 
 def run_planner_urgently(ctx: CommandContext[UnitOfWork], settings: NotificationSettings) -> None:
-    """Run a person's notification planner for news that must not wait for their daily message."""
+    """Run a person's notification planner so that new items do not wait for their daily message."""
     run_planner(ctx, settings, urgent=True)
 
 

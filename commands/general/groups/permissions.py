@@ -18,10 +18,10 @@ MAX_NAMED_POLLS = 5
 
 
 def require_usable_channel(ctx: CommandContext[UnitOfWork]) -> None:
-    """Check that the bot can post in the request's channel and see who leaves it.
+    """Check that the bot can see the members of the request's channel, and that it is not a bare forum.
 
     Raises:
-        CommandError: The bot cannot see the channel's members, or the channel is a forum.
+        CommandError: The bot cannot see the channel's members, or the channel is a forum rather than a post in one.
     """
     if permission := ctx.request.platform_info.missing_view_permission:
         raise CommandError(

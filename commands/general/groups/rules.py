@@ -1,4 +1,4 @@
-"""Rules for changing a group's stakeholder groups, and for the address of its web page."""
+"""Rules for changing a group's stakeholder groups, and for the URL slug of its web page."""
 
 from __future__ import annotations
 

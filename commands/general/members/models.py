@@ -33,6 +33,7 @@ class ImportEntry:
     person: PersonRef
     """A stranger has neither an account nor a person id."""
     spec: MembershipSpec
+    """The membership that the list gives them."""
     member: Member | None
     """Their current or most recent membership, or None if they never had one."""
     address: str = ""

@@ -90,7 +90,7 @@ def hash_link_code(text: str) -> str:
 
 
 def count_failed_attempts(attempts: tuple[int, datetime] | None, now: datetime) -> int:
-    """Return the number of consecutive wrong codes, which is reset after `LOCKOUT_PERIOD`.
+    """Return the number of consecutive wrong codes, which is reset after `LINK_LOCKOUT_PERIOD`.
 
     `attempts` is the stored count with the time of the last attempt, or None if there was none.
     """

@@ -7,7 +7,7 @@ from bot.framework.params import BoolParam, CustomParam, EntityParam, IntParam
 from bot.i18n import Code, Text, join_or
 from bot.models.charter_values import QuorumRule
 from bot.models.charters import Charter
-from bot.parse import quorum as turnout_field
+from bot.parse import quorum
 from commands.governance.charters.rules import CharterOverride, parse_overrides
 
 MAX_OVERRIDES_LENGTH = 600
@@ -42,13 +42,13 @@ class ShowCharter(Command):
 class SetCharterQuorum(Command):
     path = "group charter turnout"
     description = Text("Say how many must vote for a decision")
-    title = turnout_field.QUORUM_LABEL
+    title = quorum.QUORUM_LABEL
     permission = Permission.COORDINATOR
     long_running = True
     example = "/group charter turnout 15"
     form = FormSpec(Text("Save"))
 
-    turnout: Annotated[QuorumRule, turnout_field.QUORUM_PARAM]
+    turnout: Annotated[QuorumRule, quorum.QUORUM_PARAM]
     sure: Annotated[bool, _CONFIRMED_PARAM] = False
 
 

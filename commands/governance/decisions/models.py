@@ -76,7 +76,7 @@ _ITEM_NUMBERS_ERROR: Final = Text("Which parts? Write numbers, such as 2, 5, 12 
 StatusAssignments = tuple[tuple[ImplementationStatus, str], ...]
 """Pairs of a status and the items that it applies to. An empty tuple means that nothing has changed.
 
-The items are a list of numbers as text, `REMAINING_ITEMS`, or "" for the entire decision.
+The items are a list of numbers as text, `REMAINING_ITEMS_MARKER`, or "" for the entire decision.
 """
 _NO_CHANGE_KEYWORDS: Final = keyword_set("nothing new, unchanged, no change, no news")
 _ALL_ITEMS_KEYWORDS: Final = keyword_set("all, all parts, everything")
@@ -132,7 +132,7 @@ def _parse_assignment(clause: str) -> tuple[ImplementationStatus, str]:
 
 
 def _parse_item_numbers(raw: str) -> str:
-    """Return a normalised list of item numbers, `REMAINING_ITEMS`, or "" if the text is neither."""
+    """Return a normalised list of item numbers, `REMAINING_ITEMS_MARKER`, or "" if the text is neither."""
     if raw and (
         item_lists.is_remaining_items(raw)
         or matches_text(raw, REMAINING_ITEMS)
@@ -175,7 +175,7 @@ class ImplementationProgress:
     items: Mapping[str, ItemProgress]
     """The adopted items by number, in order. Empty if there is nothing to implement."""
     overdue: tuple[tuple[str, ActionItemView], ...] = ()
-    """Overdue action items, each with its item number, or with `NO_ITEM` if it concerns all items."""
+    """Overdue action items, each with its item number, which is empty if it concerns all items."""
     updated_at: datetime | None = None
     """The time of the latest status update, including one that reported no change."""
     note: str = ""

@@ -54,7 +54,7 @@ def require_can_determine(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
         raise CommandError(
             Text("This poll closes {closes}. Declare the outcome then.", closes=RelativeTime(poll.closes_at))
         )
-    show = voting.poll_button(poll, Text("Show result"), "poll show")
+    show = voting.make_poll_button(poll, Text("Show result"), "poll show")
     if not determination.is_determined_by_person(poll):
         raise CommandError(Text("The votes have decided, so there is nothing to declare."), buttons=(show,))
     decision = decisions.find_for_poll(ctx.tx, poll.id)

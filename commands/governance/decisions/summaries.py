@@ -124,9 +124,11 @@ def list_implementation_lines(context: SummaryContext[UnitOfWork]) -> Iterable[S
 
 
 def list_decision_totals(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield report lines that count the period's decisions by implementation status.
+    """Yield report lines that count decisions by implementation status.
 
-    Outcomes that were set aside on appeal are not counted.
+    There is a line for the period's decisions and, where applicable, one for earlier decisions that are
+    still worked on and one for the items of multipart decisions. Outcomes that were set aside on appeal are
+    not counted.
     """
     rows = [row for row in _list_decisions_in_period(context) if row[1].adopted is not None]
     new = [

@@ -18,7 +18,7 @@ from storage.session import UnitOfWork
 
 
 def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
-    """Pass offers that have not been answered in time to the next runner-up."""
+    """Treat unanswered offers of a vacant seat as declined, and offer each seat to the next runner-up."""
     tx = ctx.tx
     people.lock_group(tx, group.id)
     ctx = replace(
@@ -42,7 +42,7 @@ def expire_offers(ctx: CommandContext[UnitOfWork], group: Group) -> None:
 
 
 def announce_expired_terms(ctx: CommandContext[UnitOfWork], group: Group) -> None:
-    """Tell the coordinators about terms of office that have ended and were not renewed."""
+    """Notify the coordinators and refresh the pinned card if an open group has expired terms of office."""
     tx = ctx.tx
     if group.status is not GroupStatus.CLOSED and terms_of_office.list_expired(tx, group.id, ctx.now):
         pinned_card.refresh_pinned_card(tx, group.id)

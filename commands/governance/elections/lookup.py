@@ -22,7 +22,7 @@ def get_latest_poll(tx: UnitOfWork, election_key: str) -> PollBase:
     poll = binding_polls.find_latest_by_subject(
         tx, elections.ELECTION_PURPOSE, election_key
     ) or binding_polls.find_latest_by_subject(tx, elections.NOMINATION_PURPOSE, election_key)
-    assert poll is not None, "an election begins with its call"
+    assert poll is not None, "every election has a call for nominations"
     return poll
 
 

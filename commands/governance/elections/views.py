@@ -153,7 +153,7 @@ def format_confirmation_question(candidate_names: Sequence[str], election: Elect
 def render_candidates(
     entries: Sequence[Candidate], *, with_statements: bool, is_over: bool
 ) -> Iterator[Block]:
-    """Render a paragraph for each candidate, in the order of the result once there is one."""
+    """Render a paragraph for each candidate who is standing or was on the ballot, in order of any result."""
     listed = (
         candidate for candidate in entries if candidate.option or (candidate.is_standing and not is_over)
     )

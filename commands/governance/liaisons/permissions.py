@@ -64,7 +64,7 @@ def require_assigned(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -
 
 
 def require_below_event_limit(ctx: CommandContext[UnitOfWork], request: LiaisonRequest) -> None:
-    """Check that the request's history has not reached `MAX_EVENTS`."""
+    """Check that the request's history has not reached `MAX_EVENTS_PER_REQUEST`."""
     if len(liaisons.list_events(ctx.tx, request.id)) >= MAX_EVENTS:
         raise CommandError(Text("This request has changed very often. End it, and begin a new one."))
 
@@ -167,7 +167,12 @@ def is_unsolicited_sender(ctx: CommandContext[UnitOfWork], other: AddressableGro
 
 
 def require_can_send(ctx: CommandContext[UnitOfWork], other: AddressableGroup) -> None:
-    """Check that the other group can receive one more request from the caller's group."""
+    """Check that the caller's group may send one more request to the other group.
+
+    Raises:
+        CommandError: The recipient's mandate has ended, or a limit on pending, daily or unsolicited
+            requests is reached.
+    """
     tx, sender_id, group = ctx.tx, ctx.group.id, other.group
     require_active_mandate(ctx, group.id)
     buttons = (make_button(Text("Show requests"), "request list", sender_id),)

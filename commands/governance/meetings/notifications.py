@@ -55,9 +55,9 @@ CONFIRMATION_WINDOW: Final = timedelta(days=2)
 
 
 def list_minutes_updates(context: SummaryContext[UnitOfWork]) -> Iterator[EmailUpdate]:
-    """Yield an email update with the minutes of each meeting that has ended since the last update.
+    """Yield an email update for each meeting with non-empty minutes that has ended since the last update.
 
-    The email has the decisions and action items. Attendance is only on the linked page.
+    The email has the decisions and action items. The attendance list is only on the linked page.
     """
     tx, group = context.tx, context.group
     for meeting in reversed(meetings.list_past(tx, group.id, MAX_EMAILED_MEETINGS)):
@@ -98,7 +98,7 @@ def schedule_reminders(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Non
 def notify_schedule_change(
     ctx: CommandContext[UnitOfWork], meeting: Meeting, starts_at: datetime | None = None
 ) -> int:
-    """Announce that a meeting moves to `starts_at`, or is cancelled if that is None.
+    """Announce that a meeting moves to `starts_at`, or is cancelled if that is None, and reset its RSVPs.
 
     Everyone who has responded is notified, and so are all members if they have already been reminded.
 
@@ -125,7 +125,7 @@ def repost_meeting_card(
 
 
 def list_reminder_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
-    """Yield an inbox item for each of the caller's upcoming meetings to which they have not responded.
+    """Yield an inbox item for each upcoming meeting that needs the caller's RSVP or confirmation.
 
     Members who are attending are still sent a reminder with the link, but see nothing in their inbox.
     """

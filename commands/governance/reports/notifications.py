@@ -45,7 +45,7 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
             find_unreported_period(schedule, group.timezone),
             get_recipient_name(ctx.tx, schedule.recipient),
         )
-        assert period is not None, "it was looked for"
+        assert period is not None, "an outstanding report has an unreported period"
         when = period.format_label(group.timezone)
         text: LazyText = with_label(Text("A report is due:"), when)
         if recipient:
@@ -65,7 +65,7 @@ def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
 
 
 def enqueue_report(ctx: CommandContext[UnitOfWork], kind: str, destination: Group, seq: int) -> None:
-    """Queue a report for a group's channels and for its members who take part by email."""
+    """Queue a report for a group's channels and its reachable email-only members, except the caller."""
     email_settings = (
         notifications.find_settings(ctx.tx, person_id)
         for person_id in people.list_email_only_person_ids(ctx.tx, destination.id)

@@ -27,10 +27,10 @@ from bot.rendering.role_labels import format_stakeholder, format_term_end
 from commands.governance.reports.commands import ReportFrequency
 from commands.governance.reports.rules import ReportingPeriod
 from storage.action_items import ActionItemView
-from storage.objections.comments import CommentCounts as Comments
+from storage.objections.comments import CommentCounts
 
 MAX_LABELS_IN_MESSAGE: Final = 12
-"""This leaves room for the 11 WSIS action lines."""
+"""Maximum number of action item labels in a chat message. It leaves room for the 11 WSIS action lines."""
 
 
 class StakeholderTurnout(NamedTuple):
@@ -42,11 +42,11 @@ class StakeholderTurnout(NamedTuple):
 
 
 class ConsultationSummary(NamedTuple):
-    """The comment counts of one public comment poll. `accepted` comments are those that led to a change."""
+    """The comment counts of one public comment poll. Accepted comments are those that led to a change."""
 
     short_id: str
     question: str
-    comments: Comments
+    comments: CommentCounts
     accepted: int
 
 
@@ -123,7 +123,9 @@ def format_consultation_totals(consultations: Sequence[ConsultationSummary]) -> 
     """Format the combined comment counts of all consultations, or return None if there were none."""
     if not consultations:
         return None
-    totals = Comments(*map(sum, zip(*(consultation.comments for consultation in consultations), strict=True)))
+    totals = CommentCounts(
+        *map(sum, zip(*(consultation.comments for consultation in consultations), strict=True))
+    )
     text = format_consultation_result(
         ConsultationSummary("", "", totals, sum(consultation.accepted for consultation in consultations))
     )

@@ -229,7 +229,7 @@ def _open_with_purpose(
     subject: str,
     needs_half_turnout: bool,
 ) -> Poll:
-    values = {"purpose": purpose, "subject": subject, "needs_half_turnout": needs_half_turnout}
+    values = {"purpose": purpose, "subject": subject, "requires_half_turnout": needs_half_turnout}
     poll = prepared.poll.model_copy(update={**values, "rules": json.dumps(rules.to_json())})
     return open_draft(ctx, replace(prepared, poll=poll))
 
@@ -262,7 +262,7 @@ def open_nominations(
         subject: What the feature needs in order to hold the election.
 
     Returns:
-        The open call.
+        The open call, which is non-binding.
 
     Raises:
         CommandError: The deadline is invalid, or the charter does not allow the call.
@@ -270,7 +270,7 @@ def open_nominations(
     prepared = make_poll_draft(
         ctx, OpenPoll(question=question, method=VotingMethod.NOMINATIONS, closes=closes_at), has_purpose=True
     )
-    poll = prepared.poll.model_copy(update={"purpose": purpose, "subject": subject, "binding": False})
+    poll = prepared.poll.model_copy(update={"purpose": purpose, "subject": subject, "is_binding": False})
     return open_draft(ctx, replace(prepared, poll=poll))
 
 

@@ -19,8 +19,7 @@ from commands.polls.rules.options import list_custom_options
 from commands.polls.rules.poll_rules import load_rules
 from commands.polls.views import labels
 from commands.polls.views.items import format_item_label
-from commands.polls.views.labels import format_objection_author, make_ask_members_button
-from commands.polls.views.labels import make_poll_button as poll_button
+from commands.polls.views.labels import format_objection_author, make_ask_members_button, make_poll_button
 from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import PollStatus, VoteVisibility
@@ -41,8 +40,8 @@ __all__ = [
     "list_custom_options",
     "list_email_vote_choices",
     "make_ask_members_button",
+    "make_poll_button",
     "parse_email_reply",
-    "poll_button",
     "postpone_for_objection",
     "reclaim_own_vote",
     "withdraw_objection_vote",

@@ -81,7 +81,11 @@ def _list_items(ctx: CommandContext[UnitOfWork], poll: Poll) -> Sequence[Poll]:
 
 
 def receive_reply(ctx: CommandContext[UnitOfWork], command: ReceiveReply) -> Reply:
-    """Process a reply to a personal email once, and queue the response in the same transaction."""
+    """Process a reply to a personal email once, and queue the response in the same transaction.
+
+    The reply may cast a vote or unsubscribe its sender. Beyond `MAX_RESPONSES_PER_DAY`, only counted votes
+    get a response.
+    """
     email, key = _get_sent_email(ctx, command), ctx.request.id
     if sent_emails.find_response(ctx.tx, key) is not None:
         return Reply(())
@@ -168,7 +172,7 @@ def _cast_email_vote(
         ctx = _make_account_context(ctx, ctx.account, poll.group_id)
     try:
         vote_reply = ctx.invoke_button(
-            voting.poll_button(poll, Text("Vote"), VOTE_PATH, choice=choice, reason=reason, read=digest)
+            voting.make_poll_button(poll, Text("Vote"), VOTE_PATH, choice=choice, reason=reason, read=digest)
         )
     except CommandError as error:
         return views.render_vote_refused(
@@ -247,7 +251,8 @@ def _make_account_context(
 def receive_list_comment(ctx: CommandContext[UnitOfWork], command: ReceiveListComment) -> Reply:
     """Record a reply on a mailing list as a comment, never as a vote.
 
-    If it reads like a vote in a voter's name, that voter is asked once to cast it on the page.
+    If it reads like a vote in a voter's name, it is not recorded, and a voter who has not voted is asked
+    once to vote on the page. An unknown sender's email address is stored, within a quota.
     """
     tx, email, web = ctx.tx, _get_sent_email(ctx, command), ctx.web
     assert web is not None, "inbound email requires web links"
@@ -289,10 +294,10 @@ def submit_reply(ctx: CommandContext[UnitOfWork], command: SubmitReply) -> Reply
         if not command.choice:
             raise invalid_argument("choice", Text("Choose your answer."))
         arguments = {"choice": command.choice, "reason": text, "read": command.read}
-        return ctx.invoke_button(voting.poll_button(poll, Text("Vote"), VOTE_PATH, **arguments))
+        return ctx.invoke_button(voting.make_poll_button(poll, Text("Vote"), VOTE_PATH, **arguments))
     if not text:
         raise invalid_argument("text", Text("Please write why."))
-    button = voting.poll_button(poll, Text("Post"), "objection raise", kind=command.way.value, text=text)
+    button = voting.make_poll_button(poll, Text("Post"), "objection raise", kind=command.way.value, text=text)
     return ctx.invoke_button(button)
 
 

@@ -91,7 +91,7 @@ def _format_voting_hint(poll: Poll, choices: Sequence[str]) -> LazyText:
 def _render_response(
     subject: LazyText, message: LazyText, label: LazyText, poll: Poll, path: str, /, **values: str
 ) -> Reply:
-    button = voting.poll_button(poll, label, path, **values)
+    button = voting.make_poll_button(poll, label, path, **values)
     return Reply((Heading(subject), Paragraph(message), ButtonRow((button,))), ErrorCode.INCOMPLETE)
 
 
@@ -104,7 +104,7 @@ def render_vote_counted(poll: Poll, choice: str, reason: str, coordinator: str) 
     warning = Text("You did not write this? Change it, and tell {name}.", name=coordinator)
     if not coordinator:
         warning = Text("You did not write this? Change it.")
-    button = voting.poll_button(poll, Text("Change vote"), "poll show")
+    button = voting.make_poll_button(poll, Text("Change vote"), "poll show")
     subject = Text("Counted: {vote}", vote=vote)
     return Reply((Heading(subject), Paragraph(join_lines(text, change, warning)), ButtonRow((button,))))
 

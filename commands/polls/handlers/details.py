@@ -55,7 +55,10 @@ MAX_OPEN_POLLS = 100
 
 
 def list_open_polls(tx: UnitOfWork, group_id: int) -> list[Poll]:
-    """List a group's open polls in which members vote, leaving out calls to the public."""
+    """List a group's open polls in which members vote, leaving out calls to the public.
+
+    At most `MAX_OPEN_POLLS` polls are read.
+    """
     open_polls = polls.list_polls(tx, group_id, PollStatus.OPEN, None, MAX_OPEN_POLLS)
     return [poll for poll in open_polls if not poll.is_open_call]
 

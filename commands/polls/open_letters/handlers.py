@@ -106,8 +106,8 @@ def sign_letter(ctx: CommandContext[UnitOfWork], command: SignLetter) -> Reply:
     domain = match_organization_domain(normalize_name(organization), address)
     digest = poll.digests.get_voter_digest(text_version.list_reading_languages(ctx))
     if before is not None:  # Signing again from the organisation's address may verify the signature.
-        previous = before["organization"], before["digest"], before["domain"]
-        require_change(previous, (organization, digest, domain or before["domain"]))
+        previous = before["organization"], before["text_digest"], before["verifying_email_domain"]
+        require_change(previous, (organization, digest, domain or before["verifying_email_domain"]))
     signatures.save_signature(
         tx,
         poll.group_id,
@@ -142,7 +142,8 @@ def _resolve_capacity(command: SignLetter) -> SignLetter:
 def restore_signatures(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]) -> Reply:
     """Undo a change to signatures, restoring their verification too.
 
-    Signatures of people who have since left or been erased are not restored.
+    Signatures of people who have since left or been erased are not restored. Undoing a removal never
+    replaces a newer signature.
     """
     tx, poll = ctx.tx, polls.find_in_any_group(ctx.tx, undo_data["poll"])
     assert poll is not None, "a poll is never deleted"
@@ -168,7 +169,7 @@ def restore_signatures(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, 
 
 
 def remove_signature(ctx: CommandContext[UnitOfWork], command: RemoveSignature) -> Reply:
-    """Remove the signatures under a name, such as spam. The audit log keeps whose they were and why."""
+    """Remove all signatures under a name, such as spam, log the reason, and notify the signatories."""
     tx, poll = ctx.tx, command.poll
     require_open_letter(ctx, poll)
     signers = signatures.list_signers_by_name(tx, poll.id, normalize_name(" ".join(command.name.split())))

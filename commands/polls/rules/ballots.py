@@ -108,7 +108,7 @@ def _parse_by_ballot_type(method: VotingMethod, options: Sequence[str], text: st
 
 
 def _parse_uncontested(options: Sequence[str], text: str) -> str:
-    """Parse a ballot in an uncontested election, where yes approves all candidates and no approves none."""
+    """Parse an uncontested election's ballot: yes for all candidates, no for none, or a list of those approved."""
     if text == NO or not match_labels(options, text):
         if matches_fixed_choice(text, YES):
             return "|".join(list_option_choices(options)[: len(options)])

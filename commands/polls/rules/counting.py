@@ -235,7 +235,10 @@ def _list_leaders(method: VotingMethod, overall: ResultRow) -> tuple[str, ...]:
 
 
 def _apply_threshold(threshold: Threshold | None, row: ResultRow, in_favor: tuple[str, ...]) -> ResultRow:
-    """Record in the row whether it meets the threshold. A stakeholder group that took no side is exempt."""
+    """Return the row marked with whether it meets the threshold.
+
+    Withheld rows and stakeholder groups that took no side stay unmarked.
+    """
     if not threshold or not in_favor or row.withheld:
         return row
     base = row.count_base(threshold.base)

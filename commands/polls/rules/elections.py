@@ -144,9 +144,9 @@ def _fill_seats(
 def list_pairwise_results(
     rules: PollRules, options: Sequence[str], ranking_counts: Iterable[tuple[str, int]]
 ) -> tuple[tuple[int, int, int, int], ...]:
-    """List each pair of options as (winner, loser, votes for, votes against), strongest win first.
+    """List each pair of options as (winner, loser, winner's votes, loser's votes), strongest win first.
 
-    Options are zero-based indexes. The list is empty if no ballot ranks an option.
+    Options are zero-based indexes. Withdrawn options are left out. The list is empty if no ballot ranks an option.
     """
     try:
         profile = make_preference_profile(make_ballot_set(rules, options, 0, ranking_counts))

@@ -56,7 +56,7 @@ class ItemListErrorCode(StrEnum):
 
 
 class InvalidItemListError(ValueError):
-    """An invalid list of items. `detail` is the offending item's number, or the number of items."""
+    """An invalid list of items. `item_number_or_count` is the offending item's number, or the number of items."""
 
     def __init__(self, code: ItemListErrorCode, detail: str) -> None:
         super().__init__(code, detail)

@@ -42,7 +42,7 @@ class InvalidChoiceError(ValueError):
     Attributes:
         text: The voter's input.
         code: What is wrong with it.
-        candidates: The stored choices that it could mean, or all valid choices.
+        possible_choices: The stored choices that it could mean, or all valid choices.
     """
 
     def __init__(self, text: str, code: ChoiceErrorCode, candidates: tuple[str, ...]) -> None:

@@ -45,9 +45,9 @@ class RollSize:
     """The number of voters that one stakeholder group has on a voter roll.
 
     Attributes:
-        stakeholder: The stakeholder group, or "" for voters without one.
-        seats: The number of eligible voters.
-        available: Those who count towards the size of the quorum. This excludes members who declared an
+        stakeholder_name: The stakeholder group, or "" for voters without one.
+        eligible_count: The number of eligible voters.
+        available_count: Those who count towards the size of the quorum. This excludes members who declared an
             absence for the whole voting period, and email invitees who have not yet joined. Both may still
             vote.
     """
@@ -112,7 +112,7 @@ def count_quorum_votes(quorum: Fraction, available_voters: int) -> int:
 class PollRules:
     """The voting method, quorums and thresholds of one poll.
 
-    The field names are also the keys of the stored JSON and of the charter's rules.
+    `get_rule_key` gives each field's key in charters, the audit log and the stored JSON.
 
     Raises:
         ValueError: The rules are out of range or contradict each other.
@@ -175,21 +175,21 @@ class PollRules:
         if method in (VotingMethod.VOTE, VotingMethod.GRADIENTS) and self.threshold is None:
             object.__setattr__(self, "threshold", MAJORITY)
         if method is VotingMethod.CONSENT and not (self.threshold or self.least):
-            object.__setattr__(self, "least", 1)  # Consent needs at least one vote in favour.
+            object.__setattr__(self, "min_votes_in_favor", 1)  # Consent needs at least one vote in favour.
         if method is VotingMethod.RANKED and self.counting is None:
-            object.__setattr__(self, "counting", TallyMethod.IRV)
+            object.__setattr__(self, "tally_method", TallyMethod.IRV)
         if method is VotingMethod.HOUSES and not self.houses:
-            object.__setattr__(self, "houses", MAJORITY_OF_EACH_HOUSE)
+            object.__setattr__(self, "house_thresholds", MAJORITY_OF_EACH_HOUSE)
         if self.places < 1 or (self.places > 1 and self.counting not in MULTI_SEAT_METHODS):
-            raise ValueError("only a rule for several places can fill them")
+            raise ValueError("the seat count must be 1, or more with a multi-seat tally method")
         if not all(map(is_valid_share, (self.quorum, self.group_quorum, self.most_against))):
-            raise ValueError("a quorum is a share from 0 to 1")
+            raise ValueError("quorum shares and the maximum share against must be from 0 to 1")
         if self.ratio < 1 or (self.ratio > 1 and self.counting is not TallyMethod.DEBIAN):
-            raise ValueError("a ratio is at least 1:1, and needs a default option")
+            raise ValueError("the ratio must be at least 1:1, and a higher one needs a default option")
         if not self.most_against:
-            raise ValueError("where nobody may be against, unanimity is the threshold")
+            raise ValueError("the maximum share against cannot be 0; use a unanimous threshold")
         if min(self.groups, self.least, self.cap, self.turnout, self.few) < 0:
-            raise ValueError("a limit is a number of people")
+            raise ValueError("vote and group limits cannot be negative")
 
     @property
     def silence_is_assent(self) -> bool:
@@ -199,8 +199,8 @@ class PollRules:
 
     def to_json(self) -> dict[str, str | int]:
         """Serialise the rules as strings and integers, omitting default values."""
-        values = {rule.name: getattr(self, rule.name) for rule in fields(self)}
-        defaults = {rule.name: rule.default for rule in fields(self)}
+        values = {get_rule_key(rule.name): getattr(self, rule.name) for rule in fields(self)}
+        defaults = {get_rule_key(rule.name): rule.default for rule in fields(self)}
         return {
             name: int(value) if isinstance(value, int) else _FORMATTERS.get(name, str)(value)
             for name, value in values.items()
@@ -215,12 +215,12 @@ class PollRules:
             ValueError: The method is missing, or a key or value is not recognised. Unknown rules are never ignored.
         """
         if "method" not in data:
-            raise ValueError("rules without a method")
+            raise ValueError("the rules have no voting method")
         for name, value in data.items():
             expected_type = int if _PARSERS.get(name) in (int, bool) else str
             if name not in _PARSERS or not isinstance(value, expected_type) or isinstance(value, bool):
-                raise ValueError(f"no such rule: {name}: {value!r}")
-        return cls(**{name: _PARSERS[name](value) for name, value in data.items()})
+                raise ValueError(f"unknown rule or invalid value: {name}: {value!r}")
+        return cls(**{_FIELD_BY_KEY.get(key, key): _PARSERS[key](value) for key, value in data.items()})
 
 
 @lru_cache(maxsize=256)
@@ -229,6 +229,38 @@ def load_rules(text: str) -> PollRules:
     return PollRules.from_json(json.loads(text))
 
 
+def get_rule_key(field_name: str) -> str:
+    """Return the key that a `PollRules` field has in charters, the audit log and the stored JSON."""
+    return _KEY_BY_FIELD.get(field_name, field_name)
+
+
+_KEY_BY_FIELD: Final = {
+    "decision_quorum": "turnout",
+    "reduced_decision_quorum": "few",
+    "quorum_share": "quorum",
+    "stakeholder_quorum_share": "group_quorum",
+    "stakeholder_threshold": "group_threshold",
+    "min_stakeholder_groups": "groups",
+    "forbids_abstention": "no_abstaining",
+    "is_determined_by_facilitator": "declared",
+    "tally_method": "counting",
+    "seat_count": "places",
+    "house_thresholds": "houses",
+    "min_votes_in_favor": "least",
+    "max_share_against": "most_against",
+    "max_votes_against": "most_opposed",
+    "max_share_abstaining": "most_abstaining",
+    "whole_roll_quorum": "roll_quorum",
+    "passes_if_nobody_votes": "unanswered",
+    "max_votes_per_affiliation": "cap",
+    "supermajority_ratio": "ratio",
+    "is_uncontested_election": "confirms",
+    "withdrawn_option_numbers": "withdrawn",
+    "seat_limits": "limits",
+    "is_secret": "secret",
+    "publishes_anonymous_ballots": "publish",
+}
+_FIELD_BY_KEY: Final = {key: field_name for field_name, key in _KEY_BY_FIELD.items()}
 _PARSERS: Final[Mapping[str, Callable[[Any], Any]]] = {
     "method": VotingMethod,
     "threshold": Threshold.parse,

@@ -37,7 +37,7 @@ class ObjectionCounts:
 
 @frozen
 class ResultRow:
-    """The vote totals of one stakeholder group, or of all voters if `stakeholder` is None."""
+    """The vote totals of one stakeholder group, or of all voters if `stakeholder_name` is None."""
 
     stakeholder: str | None
     voters: int

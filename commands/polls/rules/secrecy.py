@@ -59,7 +59,11 @@ def merge_small_groups(rows: Sequence[ResultRow]) -> tuple[tuple[ResultRow, ...]
 
 
 def suppress_small_counts(result: PollResult) -> PollResult:
-    """Return the result of a recorded vote with small counts withheld, for display on a public page."""
+    """Return the result of a recorded vote with small counts withheld, for display on a public page.
+
+    If one of the small stakeholder groups missed its threshold, all counts and the failing groups' names
+    are withheld.
+    """
     rows, merged_row = merge_small_groups(result.lines)
     if merged_row is None:
         return result

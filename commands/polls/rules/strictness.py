@@ -11,7 +11,10 @@ from commands.polls.rules.thresholds import Threshold
 
 
 def list_weaker_rules(rules: PollRules, charter: PollRules) -> tuple[str, ...]:
-    """List the fields in which `rules` are weaker than `charter`, or just `method` if the methods differ."""
+    """List the `PollRules` fields in which `rules` are weaker than `charter`, or only `method` if that differs.
+
+    A different tally method, seat count or set of house thresholds counts as weaker.
+    """
     if rules.method is not charter.method:
         return ("method",)
     return tuple(
@@ -27,18 +30,18 @@ def _is_weaker_threshold(proposed: Threshold | None, required: Threshold | None)
 
 _WEAKNESS_TESTS: Final[Mapping[str, Callable[[Any, Any], Any]]] = {
     "threshold": _is_weaker_threshold,
-    "quorum": lt,
-    "group_threshold": _is_weaker_threshold,
-    "group_quorum": lt,
-    "groups": lt,
-    "counting": ne,
-    "places": ne,
-    "houses": ne,
-    "least": lt,
-    "most_against": gt,
-    "most_opposed": lambda proposed, required: required > 0 and not 0 < proposed <= required,
-    "most_abstaining": gt,
-    "roll_quorum": _is_weaker_threshold,
-    "cap": lambda proposed, required: required > 0 and not 0 < proposed <= required,
-    "ratio": lt,
+    "quorum_share": lt,
+    "stakeholder_threshold": _is_weaker_threshold,
+    "stakeholder_quorum_share": lt,
+    "min_stakeholder_groups": lt,
+    "tally_method": ne,
+    "seat_count": ne,
+    "house_thresholds": ne,
+    "min_votes_in_favor": lt,
+    "max_share_against": gt,
+    "max_votes_against": lambda proposed, required: required > 0 and not 0 < proposed <= required,
+    "max_share_abstaining": gt,
+    "whole_roll_quorum": _is_weaker_threshold,
+    "max_votes_per_affiliation": lambda proposed, required: required > 0 and not 0 < proposed <= required,
+    "supermajority_ratio": lt,
 }

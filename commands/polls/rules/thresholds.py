@@ -51,7 +51,7 @@ class InvalidFractionError(ValueError):
 
 @frozen
 class Threshold:
-    """The share of a base that must vote in favour: at least `fraction`, or more than it if `strict`.
+    """The share of a base that must vote in favour: at least `fraction`, or more than it if `must_exceed`.
 
     Zero votes never meet a threshold and a unanimous vote always does, so "at least 0" and "more than 1"
     raise `ValueError`.
@@ -63,7 +63,7 @@ class Threshold:
 
     def __post_init__(self) -> None:
         if not is_valid_share(self.fraction) or self.fraction == (1 if self.strict else 0):
-            raise ValueError(f"no such threshold: {self}")
+            raise ValueError(f"threshold out of range: {self}")
 
     def count_required_votes(self, base: int) -> int:
         """Return the fewest votes in favour, at least 1, that meet the threshold out of `base` ballots or seats."""

@@ -32,7 +32,8 @@ def make_overall_row(
 ) -> ResultRow:
     """Add up the ballots of all voters and calculate the quorums.
 
-    A secret poll's counts are withheld if it has a single vote, or too few votes to be either binding or anonymous.
+    A secret poll's counts are withheld if it has a single vote, or so few that the result is neither
+    binding nor anonymous.
     """
     total = sum_roll(roll)
     quorum = max(count_quorum_votes(rules.quorum, total.available), MIN_SECRET_VOTES if rules.secret else 0)
@@ -119,7 +120,7 @@ def count_ballot_columns(method: VotingMethod, choice: str) -> dict[str, int]:
 
 
 def _calculate_hum_volumes(counts: dict[str, int], voted: int) -> dict[str, int]:
-    """Reduce each option's hum to a volume from 1 to 3, which reveals nothing about individuals."""
+    """Reduce each option's hum to a volume from 1 to 3, or return nothing if too few voted to stay anonymous."""
     if voted < MIN_ANONYMOUS_VOTES:
         return {}
     max_volume = voted * (len(RATING_SCALES[VotingMethod.HUM]) - 1)

@@ -62,7 +62,11 @@ def _had_too_few_votes(outcome: PollOutcome) -> bool:
 
 
 def list_polls_to_vote_on(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield the open polls with their deadlines. Members see only those that still need their vote."""
+    """Yield a digest line with the deadline of each open poll or call for nominations.
+
+    Comment periods and open letters are left out. Members other than coordinators see only the polls that
+    still need their vote.
+    """
     person_id = None if context.is_coordinator else context.person_id
     for poll in reversed(
         polls.list_polls(context.tx, context.group.id, PollStatus.OPEN, person_id, MAX_DIGEST_POLLS)
@@ -87,7 +91,7 @@ def list_polls_to_vote_on(context: SummaryContext[UnitOfWork]) -> Iterable[Summa
 
 
 def summarize_public_comments(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield the number of public comments and responses, until every comment has a response."""
+    """Yield a digest line that counts public comments and responses, or nothing if there are no comments to count."""
     counts = comments.count_group_comments(context.tx, context.group.id)
     if counts.comments:
         numbers = Text("{n}, {answered} answered.", n=counts.comments, answered=counts.answered)
@@ -112,7 +116,10 @@ def list_agenda_suggestions(context: SummaryContext[UnitOfWork]) -> Iterable[Sum
 
 
 def list_upcoming_polls(context: SummaryContext[UnitOfWork]) -> Iterable[SummaryItem]:
-    """Yield the polls that open in the coming period and, for coordinators, the silent stakeholder groups."""
+    """Yield the polls that open in the coming period, except check-ins.
+
+    Coordinators also get a warning for each stakeholder group that has stopped voting.
+    """
     for poll in reversed(
         polls.list_polls(context.tx, context.group.id, PollStatus.SCHEDULED, None, MAX_DIGEST_POLLS)
     ):

@@ -111,7 +111,7 @@ def parse_json_ballots(text: str) -> BallotSet:
 def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     values = dict(pairs)
     if len(values) < len(pairs):
-        raise ValueError(f"a name stands twice in one object: {', '.join(values)}")
+        raise ValueError(f"duplicate key in an object: {', '.join(values)}")
     return values
 
 

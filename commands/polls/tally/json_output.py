@@ -18,10 +18,80 @@ from typing import Any, Final
 from bot.i18n import Plural, Text
 from bot.models.interactions import UserLocale
 from bot.rendering.formatter import PlainMarkup, format_text
+from commands.polls.tally import outcomes
 from commands.polls.tally.elections import BallotSet, OptionIndex
 from commands.polls.tally.outcomes import Tally, VoteCount
 
 _DECIMAL_PLACES: Final = 9
+_JSON_KEYS: Final[Mapping[type, Mapping[str, str]]] = {
+    outcomes.TransferRound: {
+        "round_number": "round",
+        "action": "step",
+        "transferred_options": "moved",
+        "votes_by_option": "votes",
+        "exhausted_votes": "exhausted",
+        "elected_options": "elected",
+        "excluded_options": "excluded",
+        "keep_factors": "keep",
+    },
+    outcomes.PairwiseResult: {
+        "winner_index": "winner",
+        "loser_index": "loser",
+        "winner_votes": "votes",
+        "loser_votes": "against",
+    },
+    outcomes.PairwiseMatrix: {"preference_counts": "pairs"},
+    outcomes.StrongestPaths: {"path_strengths": "paths"},
+    outcomes.LockingRound: {"locked_defeats": "locked", "skipped_defeats": "skipped"},
+    outcomes.DroppedOption: {
+        "option_index": "dropped",
+        "failed_requirement": "test",
+        "votes_above_default": "votes",
+        "votes_below_default": "against",
+        "required_quorum_or_ratio": "needed",
+    },
+    outcomes.SchwartzRound: {"schwartz_set": "schwartz", "dropped_defeats": "dropped"},
+    outcomes.OptionTotals: {
+        "totals_by_option": "totals",
+        "max_possible_total": "most",
+        "ballot_count": "ballots",
+    },
+    outcomes.HouseTotals: {
+        "eligible_count": "voters",
+        "yes_count": "yes",
+        "no_count": "no",
+        "abstention_count": "abstain",
+        "absent_count": "absent",
+    },
+    outcomes.HouseThresholdCheck: {
+        "one_house_share": "one",
+        "other_houses_share": "others",
+        "votes_for_one_house_share": "needed_one",
+        "votes_for_other_houses_share": "needed_others",
+        "is_met": "met",
+    },
+    outcomes.HousesRound: {"motion_type": "motion", "house_totals": "houses", "threshold_checks": "ways"},
+    outcomes.ShareCheck: {
+        "vote_count": "votes",
+        "total_votes": "base",
+        "share_limit": "limit",
+        "is_met": "met",
+    },
+    outcomes.EnquiryRound: {
+        "p_member_approval_check": "participants",
+        "negative_vote_check": "negatives",
+        "abstention_count": "abstained",
+        "unreasoned_negative_count": "unreasoned",
+    },
+    outcomes.Tie: {
+        "round_number": "round",
+        "subject": "over",
+        "tied_options": "between",
+        "selected_option": "taken",
+        "break_method": "by",
+    },
+}
+"""The published key of each field whose name differs from it. Other programs depend on these keys."""
 
 
 def serialize_tally(election: BallotSet, rule: str, tally: Tally) -> dict[str, Any]:
@@ -66,6 +136,10 @@ def _serialize(value: Any, names: Sequence[str | int]) -> Any:
         case Mapping():
             return {str(_serialize(key, names)): _serialize(item, names) for key, item in value.items()}
         case _ if is_dataclass(value):
-            return {field.name: _serialize(getattr(value, field.name), names) for field in fields(value)}
+            keys = _JSON_KEYS.get(value.__class__, {})
+            return {
+                keys.get(field.name, field.name): _serialize(getattr(value, field.name), names)
+                for field in fields(value)
+            }
         case _:
             return value

@@ -1,6 +1,6 @@
 """The output of a count: its rounds, its winners, and every tie with the way it was broken.
 
-`json_output` serialises these classes field by field for other programs, so their field names must not change.
+`json_output` serialises these classes field by field for other programs, and defines their JSON keys.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ class TransferRound:
 
 @frozen
 class PairwiseResult:
-    """A head-to-head comparison: `votes` ballots rank `winner` above `loser`, and `against` the reverse.
+    """A head-to-head comparison of two options, with the number of ballots that prefer each to the other.
 
     The two numbers are equal in a pairwise tie.
     """
@@ -72,7 +72,7 @@ OptionMatrix = Mapping[int, Mapping[int, int]]
 
 @frozen
 class PairwiseMatrix:
-    """The pairwise preferences: `pairs[a][b]` ballots rank option `a` above option `b`."""
+    """The pairwise preferences: `preference_counts[a][b]` ballots rank option `a` above option `b`."""
 
     pairs: OptionMatrix
 
@@ -94,7 +94,7 @@ class PairwiseMatrix:
 
 @frozen
 class StrongestPaths:
-    """Schulze method: `paths[a][b]` is the strength of the strongest path from option `a` to option `b`."""
+    """Schulze method: `path_strengths[a][b]` is the strength of the strongest path from option `a` to option `b`."""
 
     paths: OptionMatrix
 
@@ -111,8 +111,7 @@ class LockingRound:
 class DroppedOption:
     """Debian method: an option that missed the quorum or the required majority over the default option.
 
-    `votes` ballots rank it above the default option and `against` below. `needed` is the quorum in votes,
-    or the majority ratio.
+    The votes are the numbers of ballots that rank it above and below the default option.
     """
 
     dropped: int
@@ -132,7 +131,7 @@ class SchwartzRound:
 
 @frozen
 class OptionTotals:
-    """The approvals or points of each option. `most` is the highest total possible from `ballots` ballots."""
+    """The approvals or points of each option, and the highest total that the ballots could have given."""
 
     totals: Mapping[int, int]
     most: int
@@ -151,7 +150,7 @@ class HouseTotals:
     absent: int
 
     def count(self, choice: str) -> int:
-        """Return the number of votes for `yes`, `no` or `abstain`."""
+        """Return the number of votes for `yes_count`, `no_count` or `abstention_count`."""
         return {"yes": self.yes, "no": self.no, "abstain": self.abstain}[choice]
 
 
@@ -159,8 +158,8 @@ class HouseTotals:
 class HouseThresholdCheck:
     """One alternative threshold for a motion, and whether it was met.
 
-    `one` is the share required of one house, and `others` the share required of the rest, or "" if there is
-    none. `needed_one` and `needed_others` give them in votes for each house, in order.
+    `other_houses_share` is "" if only one house must meet a share. The two tuples give the shares in votes
+    for each house, in order.
     """
 
     one: str
@@ -181,7 +180,7 @@ class HousesRound:
 
 @frozen
 class ShareCheck:
-    """A test of `votes` out of `base` against a minimum or maximum share, `limit`."""
+    """A test of `vote_count` out of `total_votes` against a minimum or maximum share, `share_limit`."""
 
     votes: int
     base: int
@@ -235,8 +234,8 @@ class TieBreakMethod(StrEnum):
 class Tie:
     """A tie between options, and how it was broken.
 
-    `round` is 0 if the method has no rounds. `taken` is the option that was elected, excluded or
-    transferred first, or None if the tie is unbroken.
+    `round_number` is 0 if the method has no rounds. `selected_option` is the one that was elected, excluded
+    or transferred first, or None if the tie is unbroken.
     """
 
     round: int
@@ -251,7 +250,7 @@ class Tally:
     """The result of a count."""
 
     winners: tuple[int, ...]
-    """The elected options in order of election, followed by any `tied` options."""
+    """The elected options in order of election, followed by any `tied_options` options."""
     rounds: tuple[TallyRound, ...]
     tied: tuple[int, ...] = ()
     """The options that tie for the remaining seats."""

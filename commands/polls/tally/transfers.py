@@ -70,10 +70,10 @@ class TransferCount:
         return elected
 
     def exclude_lowest(self, tolerance: VoteCount = 0) -> tuple[int, ...]:
-        """Exclude the option with the fewest votes, treating options within `tolerance` of it as tied.
+        """Exclude the option with the fewest votes, and return the excluded options.
 
-        Options with no votes are excluded together, because they transfer nothing and their order is
-        irrelevant. Return the excluded options.
+        Options within `tolerance` of it count as tied. Options with no votes transfer nothing, so they are
+        excluded together if enough options remain to fill the seats.
         """
         votes = self.rounds[-1].votes
         excluded = tuple(option for option in sorted(self.continuing) if not votes[option])

@@ -288,7 +288,7 @@ def quote_invalid_vote(poll: Poll, raw: str, explanation: LazyText) -> LazyText:
 
 def render_poll_ended(details: PollDetails) -> tuple[Block, ...]:
     """Render the outcome for the person who closed the poll or broke its tie."""
-    assert details.outcome is not None, "a poll that is over"
+    assert details.outcome is not None, "the poll has ended"
     return details.outcome.status_line, *draws.render_tie_details(details)
 
 

@@ -295,7 +295,7 @@ def describe_requirements(rules: PollRules, result: PollResult) -> Iterator[Lazy
 def _render_count(details: PollDetails) -> Iterable[Block]:
     """Render the votes by stakeholder group, or the total of each option."""
     result, options = details.result, details.poll.options
-    assert result is not None, "votes that may be shown"
+    assert result is not None, "the result is visible"
     if result.method.traits.ballot_type is BallotType.RATINGS:
         yield from _render_ratings(options, result)
         return

@@ -43,7 +43,7 @@ _NEXT_STEP_NOTICE = Text(
 def render_draw_announcement(details: PollDetails) -> tuple[Block, ...]:
     """Render the announcement of a coming draw, for the channel and for the person who announced it."""
     tie = details.tie
-    assert tie is not None, "a tie that is drawn"
+    assert tie is not None, "the poll has a tie"
     status_line = StatusLine(Text("A draw will break the tie:"), verbatim_text(details.poll.question))
     return status_line, FieldList(_list_announcement_fields(details, tie)), Paragraph(_NEXT_STEP_NOTICE)
 

@@ -176,7 +176,7 @@ def make_vote_inbox_item(
         alternate_for: The name of the person for whom the member votes as an alternate, or "".
         edit_notices: Descriptions of the edits since the member voted.
     """
-    assert poll.shared is not None, "a poll that is stored"
+    assert poll.shared is not None, "the poll is stored"
     vote_counts = bool(edit_notices) and poll.has_voted and not entered_by
     status = (
         Text("Your vote counts.") if vote_counts else _format_voter_status(poll, entered_by, alternate_for)
@@ -244,7 +244,7 @@ def make_all_voted_inbox_item(poll: Poll, other_group: str) -> InboxItem:
 
 
 def make_late_card_inbox_item(poll: Poll, other_group: str) -> InboxItem:
-    """Build the inbox item that offers the proposer an extension because the card was posted late."""
+    """Build the inbox item that offers the proposer an extension because the poll's card was posted late."""
     text = Text(
         "{question} closes {closes}.", question=Bold(poll.question), closes=RelativeTime(poll.closes_at)
     )

@@ -437,6 +437,6 @@ def _format_option_totals(
         option = format_name(options, choice)
         entry = option if number is None else Text("{answer} {n}", answer=option, n=number)
         text = entry if text is None else Text("{before}, {answer}", before=text, answer=entry)
-    assert text is not None, "answers to name"
+    assert text is not None, "there is at least one option"
     omitted = len(totals) - limit
     return Text("{answers} and {n} more", answers=text, n=omitted) if omitted > 0 else text

@@ -224,8 +224,8 @@ def _resolve_name(ctx: CommandContext[UnitOfWork], name: str) -> StakeholderGrou
         )
     try:
         stakeholder: StakeholderGroup = ctx.registry.entities["stakeholder"].get(ctx, name, False)
-    except CommandError as refusal:
-        raise invalid_argument("pool", refusal.text) from refusal
+    except CommandError as error:
+        raise invalid_argument("pool", error.text) from error
     return stakeholder
 
 

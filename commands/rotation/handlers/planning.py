@@ -1,6 +1,6 @@
 """Planning of upcoming turns: their dates, holders and backups.
 
-Every change in who can take a turn ends in `update_turns`. A turn that is only planned follows the order.
+Every change in who can take a turn ends in `replan_turns`. A turn that is only planned follows the order.
 Once it is assigned, it stays with its holders for as long as they can serve.
 """
 

@@ -92,7 +92,7 @@ async def test_invitee_gets_only_one_reminder(site: Site) -> None:
 
 async def test_invitation_reminders_are_sent_in_batches(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     await send_invitations(site, await create_inviting_group(site))
-    monkeypatch.setattr(invitations, "BATCH_SIZE", 1)
+    monkeypatch.setattr(invitations, "INVITATION_BATCH_SIZE", 1)
     assert set(await collect_emails(site, days=6, hours=1)) == {KAJA, HLA}
 
 

@@ -217,7 +217,7 @@ async def test_user_from_uninstalled_workspace_is_told(
     }
     # A single-workspace deployment treats the user as a guest of its own workspace.
     assert (await eve.send_for_reply("interactive", external_click)).text != NOT_INSTALLED_TEXT
-    monkeypatch.setattr(rig.workspaces, "finder", find_nothing)
+    monkeypatch.setattr(rig.workspaces, "installation_finder", find_nothing)
     assert (await eve.send_for_reply("interactive", external_click)).text == NOT_INSTALLED_TEXT
 
 

@@ -144,7 +144,7 @@ def test_handover_page_is_filled_in_without_secrets(tmp_path: Path) -> None:
     assert "<td></td>" not in generated
     assert "127.0.0.1, as bot@example.org" in generated
     assert "second coordinator</td>\n<td>Tea &lt;b&gt;</td>" in generated
-    assert "so no invitation leaves" in generated
+    assert "so no invitations are sent" in generated
     assert "hush" not in page
     assert SECRET not in page
     assert "stylesheet" not in page

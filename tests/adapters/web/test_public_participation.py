@@ -22,7 +22,7 @@ BYPASS_CACHE = {"Accept-Language": "en"}
 async def test_guest_comments_are_escaped_rate_limited_and_purged(
     pooled_database_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(private, "MAX_NEWCOMERS_PER_DAY", 5)
+    monkeypatch.setattr(private, "MAX_DAILY_NEWCOMERS_PER_NETWORK", 5)
     async with open_site(pooled_database_url) as site:
         ana = site.world.get_actor("ana")
         await create_web_group(site)

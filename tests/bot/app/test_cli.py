@@ -173,7 +173,7 @@ def test_unusable_database_is_reported_and_left_unchanged(
 def test_migrate_creates_a_missing_database(tmp_path: Path) -> None:
     result = run_convenor("migrate", folder=tmp_path)
     assert (result.returncode, result.stderr) == (0, "")
-    assert "Its tables are made" in result.stdout
+    assert "Its tables were created" in result.stdout
     assert Database(f"sqlite:///{tmp_path / 'convenor.db'}").read_version() == get_head_version()
 
 
@@ -374,4 +374,4 @@ def test_backup_can_be_checked_and_restored(tmp_path: Path) -> None:
     assert "1 group reads it" in run_convenor("restore", folder=tmp_path).stdout
     again = run_convenor("restore", folder=tmp_path)
     assert again.returncode == 1
-    assert "This database is no copy" in again.stderr
+    assert "This database is not recognised as a backup" in again.stderr

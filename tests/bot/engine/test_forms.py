@@ -441,5 +441,5 @@ async def test_autocomplete_tolerates_hostile_input(
     for param in ("with", "sort", "until", "spoons"):
         assert isinstance(await ana.autocomplete("tea brew", param, text), list)
     assert await ana.autocomplete("tea drink", "cup", text) == ["C-1"]
-    assert "no suggestions for" not in caplog.text
+    assert "cannot list suggestions for" not in caplog.text
     assert isinstance(await sample_world.read_db(lambda tx: audit.get_head(tx, 1)), tuple)

@@ -247,7 +247,7 @@ def test_two_features_cannot_share_a_short_id_prefix() -> None:
         description=Text("cups"),
         entities=(Lookup("cup", _find_nothing, _find_nothing, id_prefix="p"),),
     )
-    with pytest.raises(ValueError, match="two features claim 'p'"):
+    with pytest.raises(ValueError, match="two features declare 'p'"):
         Registry((*FEATURES, cups))
 
 

@@ -100,10 +100,10 @@ async def test_no_row_links_a_voter_to_a_choice_while_the_poll_is_open(world: Wo
         assert not locate_stored_choice(cells, stored)
 
     box, turnout = list_table_rows(cells, "secret_ballot"), list_table_rows(cells, "secret_voter")
-    assert {frozenset(row) for row in box} == {frozenset({"poll_id", "tag", "choice"})}
+    assert {frozenset(row) for row in box} == {frozenset({"poll_id", "tag", "encrypted_choice"})}
     assert {frozenset(row) for row in turnout} == {frozenset({"poll_id", "membership_id", "is_final"})}
-    assert len({row["choice"] for row in box}) == len(VOTES), "no two look alike"
-    assert len({len(row["choice"]) for row in box}) == 1, "and none tells by its length"
+    assert len({row["encrypted_choice"] for row in box}) == len(VOTES), "no two look alike"
+    assert len({len(row["encrypted_choice"]) for row in box}) == 1, "and none tells by its length"
     assert len(turnout) == len(VOTES)
     assert not list_table_rows(cells, "ballot")
     for row in box:
@@ -116,7 +116,7 @@ async def test_ballot_is_found_and_decrypted_with_the_polls_secret(world: World)
     cells = await dump_database(world)
     (secret_row,) = list_table_rows(cells, "poll_secret")
     membership_ids = {row["name"]: row["id"] for row in list_table_rows(cells, "membership")}
-    by_tag = {row["tag"]: row["choice"] for row in list_table_rows(cells, "secret_ballot")}
+    by_tag = {row["tag"]: row["encrypted_choice"] for row in list_table_rows(cells, "secret_ballot")}
     cipher = BallotCipher(secret_row["secret"])
     for name, choice in VOTES.items():
         voter_tag = compute_tag(secret_row["secret"], membership_ids[name])

@@ -52,7 +52,9 @@ def sweep_idle_people(ctx: CommandContext[UnitOfWork], subject: str) -> None:
             _count_day(ctx, countdown)
     if unwarned:
         log.warning(
-            "not erased, since no warning has reached them: %d", unwarned, extra={"action": "not_warned"}
+            "erasures postponed because the warning was not delivered: %d",
+            unwarned,
+            extra={"action": "not_warned"},
         )
     if retention_period is not None:
         for person_id in retention.list_person_ids_to_warn(tx, now - retention_period, MAX_WARNINGS_PER_DAY):

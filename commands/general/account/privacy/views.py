@@ -13,7 +13,8 @@ from bot.rendering.formatter import PlainMarkup, format_text
 from commands.general.account.privacy.rules import ExportRow
 from storage.account.personal_data import ExportedRow
 
-EXPORT_COMMAND, ERASE_COMMAND = "privacy export", "privacy erase"
+EXPORT_COMMAND = "privacy export"
+ERASE_COMMAND = "privacy erase"
 MAX_CODE_LENGTH = 380
 """The longest row that is shown as code, for exact copying. A longer one may be split across two messages,
 which would break the code formatting.

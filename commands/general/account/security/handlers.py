@@ -24,7 +24,7 @@ from storage.session import UnitOfWork
 
 
 def sign_out_everywhere(ctx: CommandContext[UnitOfWork], command: SignOutEverywhere) -> Reply:
-    """End all credentials of the caller, on all their accounts."""
+    """Revoke the caller's sessions, links, link codes and API tokens, on all their accounts."""
     heading = Heading(Text("You are signed out"))
     return Reply((heading, Paragraph(_revoke_credentials(ctx, ctx.account))), is_user_erased=True)
 
@@ -49,7 +49,10 @@ def _revoke_credentials(ctx: CommandContext[UnitOfWork], account: AccountRef) ->
 
 
 def change_email(ctx: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply:
-    """Set the address that the caller has just proved, and notify the previous one.
+    """Set the email address that the caller has just confirmed, and resume emails to them.
+
+    The previous address gets a link that reverses the change. If there was none, the caller's other
+    accounts are notified instead.
 
     Raises:
         CommandError: The request does not come from a confirmation link.
@@ -91,7 +94,7 @@ def change_email(ctx: CommandContext[UnitOfWork], command: ChangeEmail) -> Reply
 
 
 def revert_email_change(ctx: CommandContext[UnitOfWork], command: RevertEmailChange) -> Reply:
-    """Give an account back to its previous address, and end all its credentials.
+    """Restore an account's previous email address, revoke all its credentials, and send a new sign-in link.
 
     Raises:
         CommandError: The change has expired, or it or an earlier one was already reversed.

@@ -138,10 +138,10 @@ def undo_glossary_change(ctx: CommandContext[UnitOfWork], undo_state: Mapping[st
     current = glossary.find_by_term(ctx.tx, ctx.group.id, undo_state["word"])
     if (current.definition if current else None) != undo_state["meaning"]:
         raise undo_conflict_error()
-    if undo_state["before"] is None:
-        assert current is not None, "it was added"
+    if undo_state["previous_state"] is None:
+        assert current is not None, "the entry to remove must exist"
         return remove_glossary_entry(ctx, RemoveGlossaryEntry(word=current))
-    key, word, meaning, author, written_at = undo_state["before"]
+    key, word, meaning, author, written_at = undo_state["previous_state"]
     glossary.save_entry(ctx.tx, ctx.group.id, key, word, meaning, author, datetime.fromisoformat(written_at))
     _log_change(ctx, "glossary.changed" if current else "glossary.added", word, meaning)
     return Reply.from_text(Text("{word}: {meaning}", word=word, meaning=meaning))

@@ -81,7 +81,7 @@ def _make_page_channel(address: str) -> ChannelRef:
 
 
 def _generate_addresses(name: str) -> Iterator[str]:
-    """Yield the page address derived from a name, followed by numbered variants of it."""
+    """Yield the URL slug derived from a name, followed by numbered variants of it."""
     slug = make_page_address(name)[:34].strip("-") or "group"
     yield from filter(is_valid_page_address, chain([slug], (f"{slug}-{number}" for number in count(2))))
 

@@ -285,7 +285,7 @@ def _make_revert_buttons(group: Group, changes: Mapping[str, tuple[str, str]]) -
 def _plan_stakeholders(
     ctx: CommandContext[UnitOfWork], group: Group, wanted: Sequence[str], errors: list[FieldError]
 ) -> StakeholderPlan | None:
-    """Return the changes to the stakeholder groups, or None if the list is unchanged."""
+    """Return the changes to the stakeholder groups, or None if there are none. Errors are added to `errors`."""
     current = groups.list_stakeholders(ctx.tx, group.id)
     is_emptied = ctx.request.arguments.get("stakeholders") == ""  # The form field was cleared.
     if (not wanted and not is_emptied) or list(wanted) == [
@@ -329,10 +329,12 @@ PUBLICATION_DELAY = timedelta(hours=48)
 def _resolve_page_address(
     ctx: CommandContext[UnitOfWork], command: UpdateGroupSettings, errors: list[FieldError]
 ) -> str:
-    """Return the address for the public page: the given one, the current one, or one derived from the name.
+    """Return the slug for the public page: the requested one, the current one, or one derived from the name.
+
+    If a requested slug is invalid or in use, an error is appended to `errors`.
 
     Raises:
-        FormRequired: The request is a button click, so a form has to ask for the address.
+        FormRequired: The request is a button click, so a form has to ask for the slug.
     """
     group = ctx.group
     if not command.public:

@@ -225,7 +225,7 @@ def _publish_link_change(ctx: CommandContext[UnitOfWork], row: ParentLinkBase, a
     """Log a changed link in both groups, notify the other group's coordinators, and reschedule its jobs."""
     tx, group_id = ctx.tx, ctx.group.id
     link = subgroups.find_link(tx, row.group_id, row.parent_id)
-    assert link is not None, "it was just written"
+    assert link is not None, "the link was just saved"
     facts: dict[str, AuditValue] = {"part": link.subgroup_name, "larger": link.parent_name}
     if link.ends_at is not None:
         facts["until"] = audit_chain.format_timestamp(link.ends_at)

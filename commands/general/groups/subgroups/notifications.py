@@ -43,8 +43,12 @@ def list_pending_links(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
                 link.state == ParentLinkStatus.PROPOSED
                 or (until is not None and until - MANDATE_WARNING <= now)
             )
-            is_news = link.changed_by != group.id and link.changed_at > now - NEWS_PERIOD
-            if needs_decision or is_news or (until is not None and until <= now < until + NEWS_PERIOD):
+            is_recent_change = link.changed_by != group.id and link.changed_at > now - NEWS_PERIOD
+            if (
+                needs_decision
+                or is_recent_change
+                or (until is not None and until <= now < until + NEWS_PERIOD)
+            ):
                 text = with_group_name(
                     groups.get_other_group_name(tx, ctx.group_or_none, group.id),
                     views.format_link_status(link, now),

@@ -21,7 +21,7 @@ from storage.session import UnitOfWork
 MAX_TOKENS: Final = 10
 """The number of tokens that one person can have."""
 SCANNER_PREFIX: Final = "convenor_"
-"""Lets secret scanners recognise a token that was published by mistake."""
+"""The start of every token, by which secret scanners recognise one that was published by mistake."""
 
 
 def add_token(ctx: CommandContext[UnitOfWork], command: AddToken) -> Reply:

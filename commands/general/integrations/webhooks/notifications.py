@@ -42,11 +42,9 @@ EVENT_MESSAGE: Final = "webhook event"
 """The message kind of an event. Its subject is the event type, the decision's short id and a timestamp."""
 TEST_MESSAGE: Final = "webhook test"
 """The message kind of a test event. Its subject is a timestamp."""
-DECISION_MADE, DECISION_CHANGED, DECISION_IMPLEMENTED = (
-    "decision.created",
-    "decision.updated",
-    "decision.implemented",
-)
+DECISION_MADE: Final = "decision.created"
+DECISION_CHANGED: Final = "decision.updated"
+DECISION_IMPLEMENTED: Final = "decision.implemented"
 CHECK_DELAY: Final = timedelta(hours=1)
 
 
@@ -139,7 +137,7 @@ def _render_request(
 
 
 def _make_inert(text: str) -> str:
-    """Keep a chat's incoming webhook from reading mentions or disguised links into members' words."""
+    """Alter mention and link markup, so that a chat's incoming webhook shows members' words as plain text."""
     return text.replace("<", "‹").replace(">", "›").replace("@", "@\u200b").replace("](", "]\u200b(")
 
 

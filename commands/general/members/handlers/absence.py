@@ -180,7 +180,7 @@ def _make_other_group_buttons(
     ctx: CommandContext[UnitOfWork], span: TimeSpan, *, back: bool
 ) -> Iterator[Button]:
     """Yield buttons that repeat a change in the caller's other groups, since an absence seldom concerns just one."""
-    assert ctx.person_id.id is not None, "who has a seat"
+    assert ctx.person_id.id is not None, "a member always has a person id"
     values = {"since": _format_argument(span[0]), "until": _format_argument(span[1])} | (
         {"back": "yes"} if back else {}
     )

@@ -59,7 +59,7 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
         name = platform_role.name.removeprefix("@") if command.role is Role.MEMBER else ""
         return Reply(tuple(map(Paragraph, ctx.emit(RoleMappingAdded(platform_role, name, command.role)))))
     stakeholder = command.stakeholder if command.vote else None
-    spec = MembershipSpec(
+    planned = MembershipSpec(
         stakeholder,
         command.role,
         command.region,
@@ -81,23 +81,23 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
         member = find_latest_membership(ctx, persons[0]) if len(persons) == 1 else None
         if (
             member is not None
-            and is_already_added(member, spec)
-            and not (term_ends_at and needs_update(member, spec))
+            and is_already_added(member, planned)
+            and not (term_ends_at and needs_update(member, planned))
         ):
             raise CommandError(views.format_member_status(member))
     changes.require_free_seats(
-        ctx, list_seat_demands((find_latest_membership(ctx, person), spec) for person in persons)
+        ctx, list_seat_demands((find_latest_membership(ctx, person), planned) for person in persons)
     )
     changed: dict[int, str] = {}
     added: dict[int, str] = {}
     existing: dict[int, str] = {}
     for person in persons:
         previous = find_latest_membership(ctx, person)
-        if term_ends_at and previous is not None and needs_update(previous, spec):
-            update_member(ctx, previous, spec)
+        if term_ends_at and previous is not None and needs_update(previous, planned):
+            update_member(ctx, previous, planned)
             changed[previous.number] = previous.name
-        if previous is None or not is_already_added(previous, spec):
-            number = add_member(ctx, person, previous, spec, user_group_name=user_group_name)
+        if previous is None or not is_already_added(previous, planned):
+            number = add_member(ctx, person, previous, planned, user_group_name=user_group_name)
             added[number] = previous.name if previous else person.name
         # Otherwise this is another account of a person who was just added.
         elif previous.number not in added | changed:
@@ -105,11 +105,11 @@ def add_members(ctx: CommandContext[UnitOfWork], command: AddMembers) -> Reply:
     ctx.emit(MembersChanged(tuple(added | changed)))
     if platform_role is not None:  # People who get the role later become members too.
         ctx.emit(RoleMappingAdded(platform_role, stakeholder.name if stakeholder else "", command.role))
-    is_plain_member = spec.role is Role.MEMBER and term_ends_at is None
+    is_plain_member = planned.role is Role.MEMBER and term_ends_at is None
     role_label = (
         None
         if is_plain_member
-        else with_term(views.format_role_and_vote(spec.role, can_vote=spec.can_vote), term_ends_at)
+        else with_term(views.format_role_and_vote(planned.role, can_vote=planned.can_vote), term_ends_at)
     )
     reply = views.render_added(
         [*added.values()],
@@ -176,7 +176,10 @@ def is_already_added(member: Member, spec: MembershipSpec) -> bool:
 
 
 def merge_office(member: Member, spec: MembershipSpec) -> Office:
-    """Return a member's office after applying a spec. The role is never lowered, and a term belongs to its role."""
+    """Return the office that a member would have after an update.
+
+    The role is never lowered, and the current term is kept only with the current role.
+    """
     role = get_effective_role(member.role, spec.role)
     if role is Role.OBSERVER:
         return Office(role)
@@ -186,7 +189,7 @@ def merge_office(member: Member, spec: MembershipSpec) -> Office:
 
 
 def needs_update(member: Member, spec: MembershipSpec) -> bool:
-    """Return whether a spec gives a member a higher role, or another term, region or affiliation."""
+    """Return whether the plan gives a current member a higher role, or another term, region or affiliation."""
     if member.ended_at is not None or member.pending:
         return False
     is_same = merge_office(member, spec) == Office.from_member(member)
@@ -194,7 +197,7 @@ def needs_update(member: Member, spec: MembershipSpec) -> bool:
 
 
 def update_member(ctx: CommandContext[UnitOfWork], member: Member, spec: MembershipSpec) -> None:
-    """Apply a spec's role, term, region and affiliation to an existing member.
+    """Apply the planned role, term, region and affiliation to an existing member.
 
     Raises:
         CommandError: The caller may not make this change.
@@ -207,12 +210,15 @@ def update_member(ctx: CommandContext[UnitOfWork], member: Member, spec: Members
 def list_seat_demands(
     candidates: Iterable[tuple[Member | None, MembershipSpec]],
 ) -> Iterator[tuple[Member | None, MembershipSpec]]:
-    """Yield the members and specs to check against seat limits. An existing member keeps their stakeholder group."""
-    for member, spec in candidates:
-        if member is None or not is_already_added(member, spec):
-            yield member, spec
-        elif needs_update(member, spec):
-            yield member, MembershipSpec(None, merge_office(member, spec).role, can_vote=member.can_vote)
+    """Yield the new or updated memberships that have to be checked against seat limits.
+
+    An existing member keeps their stakeholder group.
+    """
+    for member, planned in candidates:
+        if member is None or not is_already_added(member, planned):
+            yield member, planned
+        elif needs_update(member, planned):
+            yield member, MembershipSpec(None, merge_office(member, planned).role, can_vote=member.can_vote)
 
 
 def render_expiry_offer(ctx: CommandContext[UnitOfWork]) -> tuple[Block, ...]:
@@ -240,7 +246,7 @@ def add_member(
         ctx: The coordinator's context.
         person: The person to add.
         previous: Their current or most recent membership, if any.
-        spec: The membership that they should have.
+        planned: The membership that they should have.
         user_group_name: The user group through which they are added, for the audit log.
 
     Returns:
@@ -272,7 +278,7 @@ def add_member(
 def _find_matching_listed(
     ctx: CommandContext[UnitOfWork], person: PersonRef, spec: MembershipSpec
 ) -> Member | None:
-    """Return the unclaimed membership under this name, if it matches the spec.
+    """Return the unclaimed membership under this name, if it matches the planned one.
 
     If it differs, a coordinator has to confirm that the two are the same person.
     """

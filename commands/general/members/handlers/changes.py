@@ -259,11 +259,11 @@ def require_free_seats(
     """
     effective_at = ctx.now + terms_of_office.RENEWAL_PERIOD if ctx.is_coordinator else ctx.now
     voting = []
-    for previous, spec in demands:
+    for previous, planned in demands:
         member = previous if previous is not None and previous.ended_at is None else None
-        if spec.can_vote and spec.role is not Role.OBSERVER:
+        if planned.can_vote and planned.role is not Role.OBSERVER:
             current_id = member.stakeholder_id if member else None
-            voting.append((member, spec.stakeholder.id if spec.stakeholder else current_id))
+            voting.append((member, planned.stakeholder.id if planned.stakeholder else current_id))
     seat_limits.require_free_seats(ctx.tx, ctx.group.id, effective_at, voting)
 
 
@@ -276,7 +276,10 @@ def get_changed_details(member: Member, region: str, affiliation: str) -> dict[s
 def require_can_edit_details(
     ctx: CommandContext[UnitOfWork], member: Member, details: Mapping[str, str]
 ) -> None:
-    """Check that the caller is not changing a candidate's affiliation, which counts towards affiliation limits."""
+    """Check that the caller is not changing the affiliation of somebody else who is party to an office vote.
+
+    A candidate's affiliation counts towards affiliation limits.
+    """
     if "affiliation" in details and member.person_id != ctx.person_id.id:
         offices.require_not_party(ctx, member)
 

@@ -167,7 +167,7 @@ def _make_entry(
         CommandError: The person cannot be imported as listed.
     """
     stakeholder = match_stakeholder(stakeholders, listed.stakeholder) if listed.stakeholder else None
-    spec = MembershipSpec(
+    planned = MembershipSpec(
         stakeholder, listed.role, listed.region, listed.affiliation, term_ends_at=term_ends_at
     )
     account = None
@@ -213,24 +213,24 @@ def _make_entry(
                 place=member.stakeholder,
             )
         )
-    entry = ImportEntry(person, spec, member, listed.email, listed.language)
+    entry = ImportEntry(person, planned, member, listed.email, listed.language)
     _require_permitted(ctx, entry)
     return entry
 
 
 def _require_permitted(ctx: CommandContext[UnitOfWork], entry: ImportEntry) -> None:
     """Check the rules for offices before anything is saved, so that the preview can name the line."""
-    member, spec = entry.member, entry.spec
+    member, planned = entry.member, entry.spec
     if member is None or member.ended_at is not None:
-        offices.require_can_appoint(ctx, spec.role, member)
+        offices.require_can_appoint(ctx, planned.role, member)
         return
     if entry.address and invitations.lacks_address(ctx.tx, member):
         offices.require_can_reassign(ctx, member)
-    if needs_update(member, spec):
+    if needs_update(member, planned):
         changes.require_can_edit_details(
-            ctx, member, changes.get_changed_details(member, spec.region, spec.affiliation)
+            ctx, member, changes.get_changed_details(member, planned.region, planned.affiliation)
         )
-        if (office := merge_office(member, spec)) != Office.from_member(member):
+        if (office := merge_office(member, planned)) != Office.from_member(member):
             offices.require_can_change_office(ctx, member, office)
 
 
@@ -326,7 +326,7 @@ def _save_entries(
 ) -> Reply:
     updated: dict[int, str] = {}
     for entry in changed:
-        assert entry.member is not None, "only members change"
+        assert entry.member is not None, "only existing members are updated"
         update_member(ctx, entry.member, entry.spec)
         updated[entry.member.number] = entry.member.name
     added: dict[int, str] = {}

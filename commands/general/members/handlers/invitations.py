@@ -51,7 +51,7 @@ ACCEPTANCES_NEEDED = 3
 """The number of people who must accept before a group can send more than its first batch."""
 MIN_BOUNCES_TO_STOP = 3
 BOUNCE_RATE_DIVISOR = 5
-"""Sending stops when one in this many invitations has bounced, and at least `MIN_BOUNCES_TO_STOP` have."""
+"""Sending stops when one in this many invitations, and at least `MIN_BOUNCES_TO_STOP_SENDING`, have bounced."""
 REMINDER_PERIOD = timedelta(days=30)
 """How long after an invitation a reminder may still be sent."""
 
@@ -93,7 +93,7 @@ def find_person_by_email(ctx: CommandContext[UnitOfWork], address: str) -> int |
 
 
 def lacks_address(tx: UnitOfWork, member: Member) -> bool:
-    """Return whether a member has neither an email address nor a chat account."""
+    """Return whether a current member has neither an email address nor a chat account."""
     return member.ended_at is None and not delegations.list_own_accounts(tx, member.person_id)
 
 
@@ -171,7 +171,7 @@ def add_email_person(ctx: CommandContext[UnitOfWork], name: str, address: str, l
     """Create a person with an account for an email address, and return their id."""
     account = AccountRef.for_email(ctx.generate_key())
     person_id = ctx.tx.get_or_create_person(account, name, ctx.now)
-    assert ctx.web is not None, "it was asked"
+    assert ctx.web is not None, "email delivery was checked"
     ctx.web.save_email_address(ctx.tx, account, address)
     people.get_person_row(ctx.tx, person_id).language = language
     return person_id
@@ -242,7 +242,7 @@ def _get_reminder_times(tx: UnitOfWork, group_id: int, now: datetime) -> dict[in
 def enqueue_invitation(tx: UnitOfWork, membership_id: int, status: InvitationStatus, now: datetime) -> None:
     """Queue an invitation or reminder email for a member, and set their invitation's status."""
     member = memberships.find_member(tx, membership_id)
-    assert member is not None, "seats are never deleted"
+    assert member is not None, "memberships are never deleted"
     memberships.get_membership_row(tx, member.id).invitation = status
     account = next(
         candidate for candidate in linking.list_accounts(tx, member.person_id) if candidate.is_email

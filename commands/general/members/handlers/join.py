@@ -104,11 +104,17 @@ def _add_caller(
         stakeholder_changed_at = ctx.now
     role = Role(command.role.value) if command.role else Role.MEMBER
     pending = needs_approval(ctx, previous)
-    spec = MembershipSpec(stakeholder, role, command.region, command.affiliation)
-    _require_free_seat(ctx, None, spec)
+    planned = MembershipSpec(stakeholder, role, command.region, command.affiliation)
+    _require_free_seat(ctx, None, planned)
     person_id = ctx.tx.get_or_create_person(ctx.account, name, ctx.now)
     participant = changes.add_membership(
-        ctx, person_id, name, spec, previous, pending=pending, stakeholder_changed_at=stakeholder_changed_at
+        ctx,
+        person_id,
+        name,
+        planned,
+        previous,
+        pending=pending,
+        stakeholder_changed_at=stakeholder_changed_at,
     )
     return _welcome_member(ctx, participant, stakeholder.name if stakeholder else "", role, pending=pending)
 

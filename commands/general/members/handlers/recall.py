@@ -183,7 +183,10 @@ def _require_can_succeed(successor: Member, holder: Member | None, role: Role) -
 
 
 def _require_not_repeated(ctx: CommandContext[UnitOfWork], subject: str) -> None:
-    """Limit repetition. A cancelled question bars only its proposer, or an ally could use it to block others."""
+    """Check that this recall is neither open nor recent, and that the caller has no other one open.
+
+    A cancelled recall bars only its proposer, or an ally could use it to block others.
+    """
     for poll in binding_polls.list_open_by_purpose(ctx.tx, ctx.group.id, office_votes.RECALL_PURPOSE):
         show = (make_button(Text("Show it"), "poll show", ctx.group.id, poll=poll.key),)
         if poll.subject == subject:

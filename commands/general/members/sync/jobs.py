@@ -11,7 +11,7 @@ from storage.session import UnitOfWork
 
 
 def end_lapsed_membership(ctx: CommandContext[UnitOfWork], member: Member) -> None:
-    """End the membership of somebody who has not returned to the workspace, so that others take over their work."""
+    """End the membership of somebody who has been deactivated for 30 days, so that others take over their work."""
     people.lock_group(ctx.tx, member.group_id)
     group_ctx = make_group_context(ctx, member.group_id)
     offices.end_membership(group_ctx, member, log_sync_event(group_ctx, "sync.membership_expired", member))

@@ -21,7 +21,7 @@ MAX_NAMES = 5
 
 def list_inbox_items(ctx: CommandContext[UnitOfWork]) -> Iterable[InboxItem]:
     """Yield the items of all groups in which the caller is a coordinator or an acting coordinator."""
-    assert ctx.person_id.id is not None, "somebody for whom things can wait"
+    assert ctx.person_id.id is not None, "only a known person has an inbox"
     group_names = {
         group.id: group.name
         for group in groups.list_for_person(ctx.tx, ctx.person_id.id)

@@ -44,7 +44,7 @@ def render_awaiting_approval(
 def render_join_request(
     group_name: str, member: Member, address: str, listed: Member | None, related_count: int = 0
 ) -> InboxItem:
-    """Render the inbox item for a person who wants to join, or who has joined under a listed person's name.
+    """Build the inbox item for a person who wants to join, or who has joined under a listed person's name.
 
     Args:
         group_name: The group's name, or "" if it is obvious.
@@ -124,7 +124,7 @@ def _describe_listed(member: Member, *, has_other_address: bool) -> LazyText:
 
 
 def render_join_surge(group: JoinedGroup, joined_count: int) -> InboxItem:
-    """Render the inbox item that says that the daily limit for joining without approval was reached."""
+    """Build the inbox item that says that the daily limit for joining without approval was reached."""
     label = Bold(
         Plural(
             "{n} person joined {group} today.",
@@ -143,7 +143,7 @@ def render_join_surge(group: JoinedGroup, joined_count: int) -> InboxItem:
 
 
 def render_request_count(group: JoinedGroup, count: int) -> InboxItem:
-    """Render one inbox item that counts many requests to join."""
+    """Build one inbox item that counts many requests to join."""
     label = Bold(Plural("{n} person wants to join.", "{n} people want to join.", n=count))
     review_button = make_button(Text("See them"), "member confirm", group.id)
     return InboxItem(

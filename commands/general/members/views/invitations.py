@@ -147,12 +147,12 @@ def _group_by_stakeholder(invited: Sequence[PreviewRow]) -> list[LazyText]:
 
 def _describe_row(row: PreviewRow) -> LazyText:
     """Describe a person in the preview, with any role other than member in bold."""
-    spec, notes = row.spec, list[TextArg]()
-    if spec.role is not Role.MEMBER:
-        notes.append(Bold(format_role(spec.role)))
-    notes += filter(None, (spec.affiliation, spec.region))
-    if spec.term_ends_at is not None:
-        notes.append(Text("until {day}", day=format_term_end(spec.term_ends_at)))
+    planned, notes = row.spec, list[TextArg]()
+    if planned.role is not Role.MEMBER:
+        notes.append(Bold(format_role(planned.role)))
+    notes += filter(None, (planned.affiliation, planned.region))
+    if planned.term_ends_at is not None:
+        notes.append(Text("until {day}", day=format_term_end(planned.term_ends_at)))
     if not notes:
         return verbatim_text(row.name)
     return Text("{name} ({note})", name=row.name, note=join_commas(notes))
@@ -160,29 +160,29 @@ def _describe_row(row: PreviewRow) -> LazyText:
 
 def _render_table(invited: Sequence[PreviewRow]) -> Table:
     """Render the preview as a table. Optional columns appear only if some row has a value."""
-    specs = [row.spec for row in invited]
+    plans = [row.spec for row in invited]
     columns: dict[LazyText, list[LazyText]] = {
         Text("Name"): [verbatim_text(row.name) for row in invited],
         Text("E-mail address"): [verbatim_text(row.address) for row in invited],
         Text("Stakeholder group"): [
-            format_stakeholder(spec.stakeholder.name if spec.stakeholder else "") for spec in specs
+            format_stakeholder(planned.stakeholder.name if planned.stakeholder else "") for planned in plans
         ],
     }
-    if any(spec.role is not Role.MEMBER for spec in specs):
+    if any(planned.role is not Role.MEMBER for planned in plans):
         columns[Text("Role")] = [
-            format_role(spec.role)
-            if spec.role is Role.MEMBER
-            else Text("{role}", role=Bold(format_role(spec.role)))
-            for spec in specs
+            format_role(planned.role)
+            if planned.role is Role.MEMBER
+            else Text("{role}", role=Bold(format_role(planned.role)))
+            for planned in plans
         ]
-    if any(spec.affiliation for spec in specs):
-        columns[Text("Organisation")] = [verbatim_text(spec.affiliation) for spec in specs]
-    if any(spec.region for spec in specs):
-        columns[Text("Region")] = [verbatim_text(spec.region) for spec in specs]
-    if any(spec.term_ends_at for spec in specs):
+    if any(planned.affiliation for planned in plans):
+        columns[Text("Organisation")] = [verbatim_text(planned.affiliation) for planned in plans]
+    if any(planned.region for planned in plans):
+        columns[Text("Region")] = [verbatim_text(planned.region) for planned in plans]
+    if any(planned.term_ends_at for planned in plans):
         columns[Text("Until")] = [
-            Text("{day}", day=format_term_end(spec.term_ends_at) if spec.term_ends_at else "")
-            for spec in specs
+            Text("{day}", day=format_term_end(planned.term_ends_at) if planned.term_ends_at else "")
+            for planned in plans
         ]
     return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)), is_stackable=True)
 

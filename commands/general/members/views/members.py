@@ -172,7 +172,7 @@ def format_coordinator_names(names: Sequence[str]) -> TextArg:
 
 
 def render_change_request(group_name: str, member: Member) -> InboxItem:
-    """Render the coordinators' inbox item for a member's request to vote or to change stakeholder group."""
+    """Build the coordinators' inbox item for a member's request to vote or to change stakeholder group."""
     request = Text("{who} wants to vote.", who=member.name)
     if member.requested_stakeholder != member.stakeholder:
         request = Text(
@@ -190,7 +190,7 @@ def render_change_request(group_name: str, member: Member) -> InboxItem:
 
 
 def render_added_item(group: Group, inviter_name: str) -> InboxItem:
-    """Render the inbox item that tells a person that they were added to a group."""
+    """Build the inbox item that tells a person that they were added to a group."""
     text = Text("You are a member of {group} now.", group=group.name)
     if inviter_name:
         text = Text("{who} added you to {group}.", who=Bold(inviter_name), group=group.name)
@@ -207,7 +207,7 @@ def render_request_answered(member: Member) -> Reply:
 
 
 def render_reviewed_item(group: Group, member: Member) -> InboxItem:
-    """Render the inbox item that tells a member their role or stakeholder group after a coordinator's decision."""
+    """Build the inbox item that tells a member their role or stakeholder group after a coordinator's decision."""
     description = Text("You can vote in {group}.", group=group.name)
     if member.role is not Role.MEMBER or member.term_ends_at:
         role_label = with_term(format_role(member.role), member.term_ends_at)
@@ -368,7 +368,7 @@ def render_added(
 
 
 def format_names(names: Sequence[TextArg]) -> LazyText:
-    """Return the first `MAX_NAMES` names, followed by a count of the others."""
+    """Return the first `MAX_NAMES_LISTED` names, followed by a count of the others."""
     return Text("{names}", names=list_with_overflow(names, MAX_NAMES))
 
 

@@ -76,7 +76,7 @@ def render_reinvited(name: str) -> Reply:
 
 
 def render_unreachable_member(group_id: int, participant: int, name: str, *, is_invited: bool) -> InboxItem:
-    """Render the inbox item for one member whom email does not reach."""
+    """Build the inbox item for one member whom email does not reach."""
     who = f"#{participant}"
     if is_invited:
         button = make_button(Text("Change address"), "member invite", group_id, who=who, window="yes")
@@ -92,7 +92,7 @@ def render_unreachable_member(group_id: int, participant: int, name: str, *, is_
 
 
 def render_unreachable_count(group_id: int, count: int, *, is_sending_stopped: bool) -> InboxItem:
-    """Render the inbox item that counts the members whom email does not reach.
+    """Build the inbox item that counts the members whom email does not reach.
 
     `is_sending_stopped` means that no more invitations are sent until the list is corrected.
     """

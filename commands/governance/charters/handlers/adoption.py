@@ -91,7 +91,13 @@ def _adopt_or_open_poll(
     confirm: Button,
     undo_buttons: tuple[Button, ...],
 ) -> Reply:
-    """Adopt the charter or open a poll on it, after showing `confirm` to callers who used a button or form."""
+    """Adopt the charter at once while the group is forming, or else open a poll on it.
+
+    Before a poll is opened, callers who used a button or a form are asked to click `confirm`.
+
+    Raises:
+        CommandError: The charter is unchanged or unusable, or another poll on a charter is open.
+    """
     tx, group = ctx.tx, ctx.group
     proposed = _make_proposed_charter(ctx, command)
     overrides = " | ".join(map(str, command.overrides))
@@ -156,7 +162,7 @@ def _adopt_or_open_poll(
 
 
 def _require_can_undo(ctx: CommandContext[UnitOfWork], in_force: StoredCharter) -> None:
-    """Check that no poll depends on the rules in force, and that a coordinator may still change them."""
+    """Check that no poll was opened under the charter in force, and that the group is still forming."""
     others = make_button(Text("Other rules"), "group charter", ctx.group.id, preset=in_force.preset)
     if charters.count_polls(ctx.tx, ctx.group.id, in_force.id):
         raise undo_expired_error(Text("A poll was opened under these rules."), others)
@@ -165,9 +171,10 @@ def _require_can_undo(ctx: CommandContext[UnitOfWork], in_force: StoredCharter) 
 
 
 def set_charter_quorum(ctx: CommandContext[UnitOfWork], command: SetCharterQuorum) -> Reply:
-    """Propose the charter in force with a different quorum.
+    """Adopt or propose the charter in force with a different quorum, as `propose_charter` does.
 
     Raises:
+        CommandError: The charter defines its own quorum.
         FormRequired: The caller chose to enter a custom number.
     """
     require_adjustable_quorum(ctx)
@@ -212,7 +219,7 @@ def apply_charter_vote(ctx: CommandContext[UnitOfWork], event: opening.BindingPo
         return
     tx, group_id, short_id = ctx.tx, ctx.group.id, event.poll.short_id
     stored = charters.find_by_key(tx, event.poll.subject)
-    assert stored is not None, "a poll was about this charter"
+    assert stored is not None, "a charter poll must refer to a stored charter"
     if event.ending is not PollEnding.PASSED:
         audit.append_entry(
             tx,

@@ -11,7 +11,7 @@ from storage.session import UnitOfWork
 
 
 def request_yearly_statement(ctx: CommandContext[UnitOfWork], member: tuple[int, Member]) -> None:
-    """Ask a member to confirm a statement of interest that is a year old."""
+    """Ask a member to confirm a year-old statement of interest, and schedule next year's request."""
     group_id, membership = member
     policies.request_statement(ctx.tx, group_id, membership.number, ctx.now)
     policies.schedule_yearly_request(ctx.tx, group_id, membership.number, ctx.now)

@@ -141,7 +141,7 @@ def appeal_outcome(ctx: CommandContext[UnitOfWork], command: AppealOutcome) -> R
     decision, tx = command.decision, ctx.tx
     require_can_appeal(ctx, decision)
     next_stage = find_next_appeal_stage(tx, decision)
-    assert next_stage is not None, "else it would have been refused"
+    assert next_stage is not None, "require_can_appeal ensures that a stage is left"
     level, stage = next_stage
     facts = {"to": stage.body} if stage.body else {}
     seq = audit.log_event(ctx, "decision.appealed", decision, facts, reason=command.reason)

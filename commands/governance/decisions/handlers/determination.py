@@ -54,11 +54,12 @@ MAX_RECENT_OUTCOMES = 5
 def handle_poll_ended(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """Record the decision of a closed poll, or ask for its outcome to be determined.
 
-    If the rules leave the outcome to a person, those who are eligible are notified. Otherwise a binding
-    poll that passed becomes a decision.
+    If the rules leave the outcome to a person, those who are eligible are notified, unless a meeting agreed
+    the proposal and nobody opposed it. Otherwise a binding poll that passed becomes a decision. Cancelled
+    polls are ignored.
     """
     tx, now, poll = ctx.tx, ctx.now, polls.find_in_any_group(ctx.tx, event.key)
-    assert poll is not None, "a poll that was just closed"
+    assert poll is not None, "the poll that just ended must exist"
     if event.ending is PollEnding.WITHDRAWN:
         return
     if determination.is_determined_by_person(poll):
@@ -131,7 +132,10 @@ def _determine_if_unopposed(ctx: CommandContext[UnitOfWork], poll: Poll) -> bool
 def _add_decisions(
     ctx: CommandContext[UnitOfWork], decided_polls: Sequence[PollBase], number: int, seq: int
 ) -> list[DecisionRow]:
-    """Add a decision for each poll or item, with the winners of its vote, and return the rows."""
+    """Add a decision for each poll or item, with the winners of its vote, and return the rows.
+
+    A status request is scheduled for a multipart poll, and for a single poll that has action items.
+    """
     rows = [
         DecisionRow(
             key=ctx.generate_key(),

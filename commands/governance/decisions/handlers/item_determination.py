@@ -42,7 +42,7 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 MAX_HINT_NUMBERS: Final = 15
-"""Maximum number of item numbers in a hint, which is limited to 100 characters."""
+"""Maximum number of item numbers or ranges in a form field's hint, which is limited to 100 characters."""
 REMAINING_ITEMS_KEYWORD: Final = Text("others")
 """The keyword for all items that are not named explicitly."""
 

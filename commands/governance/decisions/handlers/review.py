@@ -54,7 +54,10 @@ def schedule_review(ctx: CommandContext[UnitOfWork], command: ScheduleReview) ->
 
 
 def supersede_decision(ctx: CommandContext[UnitOfWork], command: SupersedeDecision) -> Reply:
-    """Mark a decision as superseded by a later, adopted one, and suspend its open action items."""
+    """Mark a decision and its items as superseded by a later, adopted decision.
+
+    Its open action items are suspended, and the change is announced.
+    """
     decision, later = command.decision, command.by
     require_can_supersede(ctx, decision)
     require_undisputed(ctx, later)

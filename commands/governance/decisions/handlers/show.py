@@ -41,7 +41,9 @@ def get_decision_details(ctx: CommandContext[UnitOfWork], poll: Poll) -> Related
         and passes_guard(require_can_determine, ctx, poll)
     )
     determine = (
-        (voting.poll_button(poll, Text("Declare outcome"), "decision determine"),) if can_determine else ()
+        (voting.make_poll_button(poll, Text("Declare outcome"), "decision determine"),)
+        if can_determine
+        else ()
     )
     if decision is None:
         return RelatedDetails(buttons=determine)

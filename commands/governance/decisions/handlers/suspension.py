@@ -36,7 +36,7 @@ def suspend_action_items(
 
 
 def review_suspended_items(ctx: CommandContext[UnitOfWork], command: ReviewSuspendedItems) -> Reply:
-    """Cancel all suspended action items of a decision, or keep them as ordinary action items."""
+    """Cancel all suspended action items of a decision or resume them, as the caller chose."""
     decision, cancel = command.decision, command.choice is SuspendedItemChoice.CANCEL
     require_suspended_items(ctx, decision)
     count = len(action_items.list_suspended(ctx.tx, decision.group_id, decision.key))

@@ -20,7 +20,7 @@ from bot.rendering.phrases import (
 )
 from commands.governance.decisions.rules import RULING_LABELS
 from commands.polls.api.results import PollOutcome, determination, format_determiner_name
-from commands.polls.api.voting import poll_button
+from commands.polls.api.voting import make_poll_button
 from storage.decisions.appeals import AppealCase, AppealStatus, MinorityView
 from storage.decisions.decisions import Decision
 from storage.polls.polls import Poll
@@ -211,7 +211,7 @@ def render_determination_request(
         if tied
         else _format_vote_summary(evidence)
     )
-    determine = poll_button(poll, Text("Declare outcome"), "decision determine")
+    determine = make_poll_button(poll, Text("Declare outcome"), "decision determine")
     text = join_lines(with_label(Text("Declare the outcome:"), poll.question), votes)
     return InboxItem(
         text, (determine, _make_details_button(poll.group_id, poll.key)), due_at=due_at, page=poll.short_id

@@ -38,6 +38,7 @@ from storage.decisions.decisions import Decision
 MAX_OVERDUE_SHOWN: Final = 5
 """Maximum number of overdue action items that a summary lists."""
 MAX_HINT_NUMBERS_LENGTH: Final = 45
+"""Maximum length, in characters, of the list of item numbers in a form field's hint."""
 _EMPTY_CELL: Final = verbatim_text("")
 
 
@@ -165,7 +166,7 @@ def render_progress_summary(history: ImplementationHistory, progress: Implementa
 
 
 def _format_overdue(number: str, action_item: ActionItemView) -> LazyText:
-    assert action_item.due_at is not None, "it is late"
+    assert action_item.due_at is not None, "an overdue action item has a due date"
     who = Text(
         "{owners}, due {due}.",
         owners=action_item.assignee_names,

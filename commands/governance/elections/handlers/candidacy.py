@@ -44,7 +44,7 @@ def open_election(ctx: CommandContext[UnitOfWork], command: OpenElection) -> Rep
     """Open an election by posting its call for nominations."""
     role = Role(command.role.value)
     term_ends_at = terms_of_office.validate_term_end(command.until, role, ctx.locale.timezone, ctx.now)
-    assert term_ends_at is not None, "it is required"
+    assert term_ends_at is not None, "the end of the term is a required argument"
     election = Election(
         key=ctx.generate_key(),
         group_id=ctx.group.id,
@@ -160,7 +160,7 @@ def add_candidacy(ctx: CommandContext[UnitOfWork], poll: Poll, statement: str) -
     tx = ctx.tx
     require_nominations_open(ctx, poll)
     election, member = elections.get_by_key(tx, poll.subject), memberships.find_member(tx, ctx.membership.id)
-    assert member is not None, "they are in the group"
+    assert member is not None, "the caller is a member of the group"
     require_eligible(ctx, poll, election, member)
     candidates = elections.list_candidates(tx, election.id)
     existing = find_own_candidate(ctx, candidates)

@@ -30,9 +30,10 @@ from storage.session import UnitOfWork
 
 
 def expire_terms(ctx: CommandContext[UnitOfWork], command: ExpireTerms) -> Reply:
-    """End all expired terms: facilitators become members, and members become observers.
+    """End the group's expired terms: facilitators become members, and members become observers.
 
-    Coordinators remain in office until members have voted.
+    Coordinators remain in office until members have voted, and terms that are up for election end with its
+    result. Those affected are notified.
     """
     tx, group = ctx.tx, ctx.group
     outgoing = terms_of_office.list_releasable(tx, group.id, ctx.now)

@@ -56,7 +56,10 @@ def advance_election(ctx: CommandContext[UnitOfWork], event: opening.BindingPoll
 
 
 def _disqualify_rejected(ctx: CommandContext[UnitOfWork], election: Election) -> None:
-    """Stop an appointment from renewing a term that the members refused to renew."""
+    """Disqualify the outgoing officers who stood and were not re-elected, so that no appointment renews them.
+
+    They also lose any claim to a vacant seat of that role.
+    """
     for candidate in elections.list_candidates(ctx.tx, election.id) if _is_for_officers(election) else ():
         if (
             candidate.at_stake
@@ -225,7 +228,7 @@ def _seat_winners(
 def award_seat(
     ctx: CommandContext[UnitOfWork], poll: PollBase, election: Election, candidate: Candidate, kind: str
 ) -> int | None:
-    """Give a candidate their seat, unless another vote has given them a higher role.
+    """Log a candidate's election, give them the seat's role unless theirs is higher, and notify them.
 
     Returns:
         The number of the audit entry, which is of this `kind`, or None if the candidate has left.

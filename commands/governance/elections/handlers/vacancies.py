@@ -32,7 +32,10 @@ from storage.session import UnitOfWork
 def _list_successors(
     ctx: CommandContext[UnitOfWork], election: Election, candidates: Iterable[Candidate], limit: int
 ) -> list[Candidate]:
-    """List the first runners-up who fit the seat limits now. Offers stand, and ties go to the earlier candidate."""
+    """List up to `limit` runners-up who can take a vacant seat now, in the order of their rank.
+
+    Those who already have an offer come first, and ties go to the earlier candidate.
+    """
     runners_up = (
         entry
         for entry in candidates
@@ -71,7 +74,10 @@ def _is_eligible(
 
 
 def update_offers(ctx: CommandContext[UnitOfWork], election: Election) -> None:
-    """Offer each vacant seat to a runner-up, and withdraw offers that no longer apply."""
+    """Offer each vacant seat to a runner-up, and withdraw offers that no longer apply.
+
+    Each new offer is logged, announced to the runner-up and the coordinators, and scheduled to expire.
+    """
     tx, candidates = ctx.tx, elections.list_candidates(ctx.tx, election.id)
     successors = _list_successors(
         ctx, election, candidates, len(list_vacating_winners(tx, election, candidates))

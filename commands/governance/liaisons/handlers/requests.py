@@ -147,7 +147,7 @@ def send_request(ctx: CommandContext[UnitOfWork], command: SendLiaison) -> Reply
     request_id = tx.save(row).id
     transitions.add_party(ctx, request_id, group.id, 0)
     request = liaisons.find_by_key(tx, group.id, key)
-    assert request is not None, "it was just written"
+    assert request is not None, "the row was just saved"
     if other is None:
         transitions.offer_to_related_groups(ctx, request)
     else:
@@ -242,7 +242,7 @@ def claim_request(ctx: CommandContext[UnitOfWork], command: ClaimLiaison) -> Rep
     changes: LiaisonChanges = {
         "state": LiaisonStatus.IN_PROGRESS,
         "assigned_group_id": group_id,
-        "claimed_by": ctx.membership.number,
+        "claimant_number": ctx.membership.number,
     }
     return _apply_and_confirm(
         ctx,
@@ -294,7 +294,11 @@ def respond_to_request(ctx: CommandContext[UnitOfWork], command: RespondToLiaiso
             changes = {"state": LiaisonStatus.IN_PROGRESS}
     else:
         claimed_by = request.claimed_by if request.assigned_group_id == group_id else 0
-        changes = {"state": LiaisonStatus.ANSWERED, "assigned_group_id": group_id, "claimed_by": claimed_by}
+        changes = {
+            "state": LiaisonStatus.ANSWERED,
+            "assigned_group_id": group_id,
+            "claimant_number": claimed_by,
+        }
     kind = LiaisonEventKind.INTERIM_RESPONSE if command.interim else LiaisonEventKind.RESPONDED
     return _apply_and_confirm(
         ctx, RespondToLiaison, request, kind, Text("Answer sent:"), text=command.text, **changes
@@ -324,7 +328,7 @@ def refer_request(ctx: CommandContext[UnitOfWork], command: ReferLiaison) -> Rep
     changes: LiaisonChanges = {
         "state": LiaisonStatus.WAITING,
         "assigned_group_id": other.group.id,
-        "claimed_by": 0,
+        "claimant_number": 0,
     }
     label = Text("Passed on:", context="request")
     return _apply_and_confirm(
@@ -361,7 +365,9 @@ def decline_request(ctx: CommandContext[UnitOfWork], command: DeclineLiaison) ->
 def _return_request(
     ctx: CommandContext[UnitOfWork], request: LiaisonRequest
 ) -> tuple[LiaisonChanges, tuple[int, ...]]:
-    """Return a request to the nearest open group that referred it, to the open offer, or to its sender.
+    """Work out where a declined request goes: to the last open referring group, the offer, or its sender.
+
+    If it becomes an open offer again, the related groups are added as parties and its card is posted.
 
     Returns:
         The changes to the request, and the ids of the groups that leave it.
@@ -371,14 +377,19 @@ def _return_request(
     while previous_id and sides[previous_id].is_closed:
         previous_id = sides[previous_id].from_group_id
     if previous_id not in (request.sender_id, 0):
-        return {"state": LiaisonStatus.WAITING, "assigned_group_id": previous_id, "claimed_by": 0}, (
+        return {"state": LiaisonStatus.WAITING, "assigned_group_id": previous_id, "claimant_number": 0}, (
             ctx.group.id,
         )
     if not request.is_offer:
         return {"state": LiaisonStatus.DECLINED}, ()
     transitions.offer_to_related_groups(ctx, request)
     due_at = max(request.due_at, ctx.now + WEEK)
-    return {"state": LiaisonStatus.OFFERED, "assigned_group_id": 0, "claimed_by": 0, "due_at": due_at}, ()
+    return {
+        "state": LiaisonStatus.OFFERED,
+        "assigned_group_id": 0,
+        "claimant_number": 0,
+        "due_at": due_at,
+    }, ()
 
 
 def settle_requests_on_close(ctx: CommandContext[UnitOfWork], event: GroupClosing) -> None:
@@ -402,7 +413,8 @@ def settle_requests_on_close(ctx: CommandContext[UnitOfWork], event: GroupClosin
 def consult_members(ctx: CommandContext[UnitOfWork], command: ConsultOnLiaison) -> Reply:
     """Open a consensus call about a request, whose outcome becomes the group's response.
 
-    A private group's text is never used for a call that the public can read.
+    Raises:
+        CommandError: The call would be public, the request is not, and no question was given to replace its text.
     """
     request = command.request
     permissions.require_can_refer(ctx, request)

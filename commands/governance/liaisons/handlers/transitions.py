@@ -46,7 +46,7 @@ class LiaisonChanges(TypedDict, total=False):
 
     state: LiaisonStatus
     assigned_group_id: int
-    claimed_by: int
+    claimant_number: int
     due_at: datetime
 
 
@@ -273,7 +273,7 @@ def restore_snapshot(ctx: CommandContext[UnitOfWork], before: Mapping[str, Any])
     changes = LiaisonChanges(
         state=LiaisonStatus(values["state"]),
         assigned_group_id=values["assigned_group_id"],
-        claimed_by=values["claimed_by"],
+        claimant_number=values["claimant_number"],
         due_at=datetime.fromisoformat(values["due_at"]),
     )
     return _schedule_follow_up(ctx, _update_request(tx, request, changes))

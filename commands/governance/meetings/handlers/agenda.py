@@ -118,7 +118,7 @@ def redact_item(ctx: CommandContext[UnitOfWork], item: AgendaItem) -> AgendaItem
     """Return an agenda item as the caller may see it. A hidden item keeps only its number."""
     if is_item_visible(ctx, item.short_ids, item.added_at):
         return item
-    return item.model_copy(update={"is_hidden": True, "short_ids": "", "raised_by": 0})
+    return item.model_copy(update={"is_hidden": True, "short_ids": "", "author_number": 0})
 
 
 def format_visible_entry(ctx: CommandContext[UnitOfWork], entry: AgendaEntry) -> LazyText:

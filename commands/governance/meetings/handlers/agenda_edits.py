@@ -125,7 +125,7 @@ def remove_agenda_item(ctx: CommandContext[UnitOfWork], command: RemoveAgendaIte
     change_notices.add_change_notice(
         ctx, seq, item.text, notifications.list_person_ids(ctx.tx, meeting.group_id, [item.raised_by])
     )
-    saved = item.model_dump(include={"meeting_id", "raised_by", "text_seq", "minutes"})
+    saved = item.model_dump(include={"meeting_id", "author_number", "text_seq", "duration_minutes"})
     undo = make_undo_buttons(ctx, RemoveAgendaItem, meeting=meeting.key, seq=seq, topic=saved)
     return Reply(render_ended(Text("Off the agenda:"), verbatim_text(item.text), command.reason, undo))
 

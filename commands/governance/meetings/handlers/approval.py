@@ -35,7 +35,7 @@ _NAME_FIELD: Final = "name"
 
 
 def expand_dates(parts: Sequence[LazyText]) -> tuple[LazyText, ...]:
-    """Replace short and relative dates by full ones, since "Thu 7 Jan" is ambiguous a year later."""
+    """Replace short and relative dates in the minutes by full dates, which remain clear a year later."""
 
     def expand(arg: TextArg) -> TextArg:
         return (

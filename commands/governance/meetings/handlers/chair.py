@@ -21,7 +21,10 @@ from storage.session import UnitOfWork
 
 
 def propose_decision(ctx: CommandContext[UnitOfWork], command: ProposeDecision) -> Reply:
-    """Open a consensus call on what the meeting agreed, so that absent members are asked too."""
+    """Open a consensus call on what the current meeting agreed, and mark the caller as present.
+
+    The call lets absent members have a say too.
+    """
     try:
         meeting = get_current_meeting(ctx, command.meeting)
     except CommandError as error:  # The meeting may have been adjourned while the caller was typing.

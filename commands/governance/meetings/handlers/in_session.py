@@ -50,7 +50,7 @@ def load_session(tx: UnitOfWork, group: Group, meeting: Meeting) -> SessionView:
     """Load the current agenda item, attendance count and speaker queue of a meeting in progress."""
     items = agenda_items.list_for_meeting(tx, meeting.id)
     item = agenda.find_current_item(items)
-    assert item is not None, "the first one is taken at the beginning"
+    assert item is not None, "the first agenda item is taken up when the meeting begins"
     order = groups.get_group_row(tx, group.id).speaker_order
     return SessionView(
         meeting=meeting,

@@ -25,7 +25,7 @@ from commands.governance.meetings.models import (
     NOTE_RESTORED_KIND,
     NOTE_STRUCK_KIND,
 )
-from commands.governance.meetings.views import minutes_text as views
+from commands.governance.meetings.views import minutes_text
 from commands.governance.meetings.views.minutes_text import MinuteEntry, MinutesView
 from storage import audit
 from storage.meetings import agenda_items, meetings, speakers
@@ -155,7 +155,7 @@ def _list_minute_lines(
             current_position = _parse_facts(entry.body)["topic"]
         elif entry.kind == FLOOR_GIVEN_KIND and entry.subject == meeting.short_id:
             if (speech := next(speeches, None)) and speech.is_point_of_order:
-                yield MinuteEntry(current_position, views.format_point_of_order(speech.name))
+                yield MinuteEntry(current_position, minutes_text.format_point_of_order(speech.name))
         elif entry.seq in notes:
             yield MinuteEntry(
                 _parse_facts(entry.body).get("topic", current_position), notes.pop(entry.seq)[1]
@@ -168,7 +168,10 @@ def _list_minute_lines(
             if entry.actor in present or not present:
                 positions.setdefault(line.short_id, current_position)
             yield MinuteEntry(
-                positions.get(line.short_id, views.NO_AGENDA_ITEM), line.text, line.short_id, line.output
+                positions.get(line.short_id, minutes_text.NO_AGENDA_ITEM),
+                line.text,
+                line.short_id,
+                line.output,
             )
     for note, text in notes.values():
         yield MinuteEntry(_parse_facts(note.body).get("topic", current_position), text)
@@ -179,9 +182,9 @@ def _format_notes(tx: UnitOfWork, meeting: Meeting) -> Iterator[tuple[MinuteNote
     struck = get_note_strikes(tx, meeting)
     for number, note in enumerate(list_meeting_notes(tx, meeting), 1):
         if note.seq in struck:
-            yield note, views.format_struck_note(number, note, struck[note.seq])
+            yield note, minutes_text.format_struck_note(number, note, struck[note.seq])
         else:
-            yield note, views.format_note(number, note, is_correction=0 < meeting.ended_seq < note.seq)
+            yield note, minutes_text.format_note(number, note, is_correction=0 < meeting.ended_seq < note.seq)
 
 
 def list_meeting_notes(tx: UnitOfWork, meeting: Meeting) -> list[MinuteNote]:

@@ -15,7 +15,7 @@ from commands.governance.meetings.handlers.in_session import render_chair_contro
 from commands.governance.meetings.handlers.minutes import get_note_strikes, list_meeting_notes
 from commands.governance.meetings.models import NOTE_ADDED_KIND, NOTE_RESTORED_KIND, NOTE_STRUCK_KIND
 from commands.governance.meetings.permissions import is_chair, require_can_add_note
-from commands.governance.meetings.views import minutes_text as views
+from commands.governance.meetings.views import minutes_text
 from storage import audit
 from storage.meetings import agenda_items, meetings
 from storage.meetings.meetings import Meeting, MeetingStatus
@@ -56,7 +56,7 @@ def add_note(ctx: CommandContext[UnitOfWork], command: AddMinuteNote) -> Reply:
         if meeting.state == MeetingStatus.RUNNING and is_chair(ctx, meeting)
         else ()
     )
-    return Reply((*views.render_note_added(meeting, number, command.text), *struck, *controls))
+    return Reply((*minutes_text.render_note_added(meeting, number, command.text), *struck, *controls))
 
 
 def strike_note(ctx: CommandContext[UnitOfWork], command: StrikeMinuteNote) -> Reply:
@@ -89,8 +89,8 @@ def strike_note(ctx: CommandContext[UnitOfWork], command: StrikeMinuteNote) -> R
     )
     meetings.refresh_card(tx, meeting)
     if command.back:
-        return Reply.from_text(views.format_note(number, target, is_correction=False))
-    return Reply(views.render_note_struck(meeting, number, target, can_undo=not ctx.is_undo))
+        return Reply.from_text(minutes_text.format_note(number, target, is_correction=False))
+    return Reply(minutes_text.render_note_struck(meeting, number, target, can_undo=not ctx.is_undo))
 
 
 def get_strikable_notes(
@@ -113,7 +113,7 @@ def customize_strike_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[st
     if not notes:
         raise CommandError(Text("There is no note that you can strike."))
     choices = tuple(
-        Suggestion(str(number), views.format_note(number, note, is_correction=False))
+        Suggestion(str(number), minutes_text.format_note(number, note, is_correction=False))
         for number, note in notes
     )
     return form.map_fields(

@@ -50,9 +50,9 @@ MINUTES_EMAIL_DELAY = timedelta(minutes=10)
 
 
 def begin_meeting(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meeting) -> None:
-    """Begin a meeting and freeze its agenda.
+    """Begin a meeting, freeze its agenda, and approve the minutes of earlier meetings.
 
-    Earlier minutes are approved first, before the items that those meetings did not reach are carried over.
+    The earlier minutes are approved first, before the items that those meetings did not reach are carried over.
     """
     for earlier in meetings.list_past(ctx.tx, group.id, MAX_PLANNED_MEETINGS):
         if earlier.approved_at is None:
@@ -121,9 +121,10 @@ def approve_minutes(ctx: CommandContext[UnitOfWork], group: Group, meeting: Meet
 
 
 def take_up_item(ctx: CommandContext[UnitOfWork], command: TakeUpItem) -> Reply:
-    """Take up the given or next agenda item, or adjourn the meeting.
+    """Take up the given or next agenda item, or adjourn the meeting, and mark the caller as present.
 
-    If two chairs click at once, the second is only shown the current state.
+    The speaker queue is cleared, after a confirmation if it is not empty. If two chairs click at once, the
+    second is only shown the current state. As an undo, this resumes an adjourned meeting.
     """
     if ctx.is_undo and command.meeting is not None:
         return _resume_meeting(ctx, command.meeting)

@@ -111,7 +111,8 @@ def _find_overlap(upcoming: Sequence[Meeting], meeting: Meeting) -> Meeting | No
 def schedule_from_poll(ctx: CommandContext[UnitOfWork], event: PollEnded) -> None:
     """Schedule a meeting at the time that a poll has chosen, with those who voted for it attending.
 
-    If the poll chose only a day, ask for the time instead.
+    If the poll chose only a day, ask for the time instead. Do nothing if it was cancelled, or chose no time
+    in the future.
     """
     result = opening.find_agreed_time(ctx.tx, event.key) if event.ending is not PollEnding.WITHDRAWN else None
     if result is None or result.starts_at <= ctx.now:

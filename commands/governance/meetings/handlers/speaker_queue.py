@@ -19,7 +19,7 @@ from commands.governance.meetings.handlers.in_session import (
     load_session,
     render_chair_controls,
 )
-from commands.governance.meetings.views import in_session as views
+from commands.governance.meetings.views import in_session
 from commands.governance.meetings.views.in_session import SessionView
 from storage import audit
 from storage.meetings import meetings
@@ -62,7 +62,7 @@ def _join_queue(
         if queued is not None:
             tx.delete(tx.get_one(SpeechRow, queued.id))
             _fix_next_speaker(ctx, meeting)
-        return Reply(views.render_queue_left(name))
+        return Reply(in_session.render_queue_left(name))
     if queued is None:
         position = session.current_item.position
         tx.add(
@@ -79,9 +79,9 @@ def _join_queue(
         tx.get_one(SpeechRow, queued.id).subject = subject
     session = _fix_next_speaker(ctx, meeting)
     speech = _find_queued(session, participant, is_point_of_order=is_point_of_order)
-    assert speech is not None, "it was just written"
+    assert speech is not None, "the row was just saved"
     return Reply(
-        views.render_queue_joined(
+        in_session.render_queue_joined(
             meeting,
             speech,
             name,
@@ -103,7 +103,10 @@ def _find_queued(session: SessionView, participant: int, *, is_point_of_order: b
 
 
 def _fix_next_speaker(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> SessionView:
-    """Mark the next speaker, whom only a point of order can overtake from now on."""
+    """Mark the next speaker, refresh the meeting's card, and return the session view.
+
+    From now on, only a point of order can overtake that speaker.
+    """
     session = load_session(ctx.tx, ctx.group, meeting)
     first = next((speech for speech in session.queue.waiting if not speech.is_point_of_order), None)
     if first is not None and not first.is_next:
@@ -113,7 +116,7 @@ def _fix_next_speaker(ctx: CommandContext[UnitOfWork], meeting: Meeting) -> Sess
 
 
 def give_floor(ctx: CommandContext[UnitOfWork], command: GiveFloor) -> Reply:
-    """Give the floor to the next speaker, or to a named person, such as for a direct reply.
+    """Give the floor to the next speaker or a named person, and mark them and the caller as present.
 
     Everyone else keeps their position in the queue.
     """

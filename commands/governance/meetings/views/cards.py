@@ -433,7 +433,7 @@ def render_empty_agenda_item(meeting: Meeting, reminder: InboxItem) -> InboxItem
     confirm = make_meeting_button(meeting, Text("Keep meeting"), "meeting keep")
     cancel = make_meeting_button(meeting, Text("Cancel meeting"), "meeting cancel", window="yes")
     push = Text("{meeting} {asked}", meeting=reminder.push_text or reminder.text, asked=question)
-    assert isinstance(reminder.page, ListItem), "`need` made it"
+    assert isinstance(reminder.page, ListItem), "render_reminder_item sets the page to a ListItem"
     list_item = replace(reminder.page, text=join_lines(reminder.page.text, question))
     buttons = confirm, make_add_item_button(meeting), cancel
     return replace(

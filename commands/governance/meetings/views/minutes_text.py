@@ -42,7 +42,7 @@ class MinuteEntry:
     """One line of the minutes: a note, or something that was done during the meeting."""
 
     position: int
-    """The position of its agenda item, or `NO_AGENDA_ITEM`."""
+    """The position of its agenda item, or `OUTSIDE_AGENDA_POSITION`."""
     text: LazyText
     short_id: str = ""
     """The short id of the entity that it concerns, if any."""
@@ -67,7 +67,7 @@ class MinutesView:
     """The number of members at the time of the meeting."""
     chairs: Sequence[Attendance]
     approved_parts: Sequence[LazyText] = ()
-    """The parts as they were approved. Empty until then."""
+    """The sections as they were approved. Empty until then."""
 
     @property
     def is_empty(self) -> bool:
@@ -205,9 +205,9 @@ class MinutesView:
         yield from _format_section(Text("Actions"), self._list_results(MeetingOutput.ACTION_ITEM))
 
     def list_parts(self) -> Sequence[LazyText]:
-        """List the parts of the minutes: title, results, each agenda item, then times and attendance.
+        """List the sections of the minutes: title, results, each agenda item, then times and attendance.
 
-        Once the minutes are approved, these are the stored parts.
+        Once the minutes are approved, these are the stored sections.
         """
         if self.is_empty:
             return cards.format_meeting_title(self.meeting, self.group_name), Text("Did not take place.")

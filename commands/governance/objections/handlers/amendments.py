@@ -110,7 +110,11 @@ def _record_response(
 
 
 def accept_amendment(ctx: CommandContext[UnitOfWork], command: AcceptAmendment) -> Reply:
-    """Replace an item's text with an objection's wording, and record that as the response."""
+    """Replace an item's text with an objection's wording, and record that as the response.
+
+    Raises:
+        CommandError: The wording has changed since the caller read it, or the item cannot be edited now.
+    """
     objection = command.objection
     require_can_accept_amendment(ctx, objection)
     if command.seen not in ("", str(objection.text_seq)):
@@ -188,7 +192,7 @@ def open_amendment_vote(ctx: CommandContext[UnitOfWork], command: VoteOnAmendmen
     if until is not None:
         lines.append(Text("{poll} now closes {closes}.", poll=parent.short_id, closes=ShortDateTime(until)))
     undo = make_inverse_buttons(
-        "poll withdraw", *voting.poll_button(ranking, Text("Undo"), "poll withdraw").values
+        "poll withdraw", *voting.make_poll_button(ranking, Text("Undo"), "poll withdraw").values
     )
     return Reply(
         (
@@ -251,7 +255,7 @@ def apply_amendment_vote(ctx: CommandContext[UnitOfWork], event: opening.Binding
 
 
 def _require_can_apply(ctx: CommandContext[UnitOfWork], item: Poll, version: str, wording: str) -> None:
-    show = (voting.poll_button(item, Text("Show it"), "poll show"),)
+    show = (voting.make_poll_button(item, Text("Show it"), "poll show"),)
     if item.state != "open" or item.closes_at <= ctx.now:
         raise CommandError(
             Text("The vote on the text is over. To use this wording, ask again."), buttons=show

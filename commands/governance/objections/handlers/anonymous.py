@@ -35,7 +35,7 @@ from storage.polls.polls import Poll
 from storage.session import UnitOfWork
 
 MIN_REGION_VOTERS = 5
-"""Naming a region with fewer voters could identify the author."""
+"""Fewest voters that a region needs before it can be named, since a smaller one could identify the author."""
 
 
 def list_attribution_choices(ctx: CommandContext[UnitOfWork], poll: Poll) -> tuple[Suggestion, ...]:
@@ -92,8 +92,11 @@ def add_pseudonym(ctx: CommandContext[UnitOfWork], poll: Poll, attribution: Attr
 
 
 def store_author(ctx: CommandContext[UnitOfWork], key: str, participant: int) -> None:
-    """Store the real author of the anonymous objection `key` in the vault."""
-    assert ctx.web is not None, "it was offered"
+    """Store the real author of the anonymous objection `key` in the vault.
+
+    If the author is an invitee, their notifications are enabled so that they can receive the response.
+    """
+    assert ctx.web is not None, "anonymity is offered only if the web application is configured"
     # A coordinator can reassign an unaccepted invitation to another address. The objection must not
     # move with it.
     membership = memberships.find_by_number(ctx.tx, ctx.group.id, participant)

@@ -141,7 +141,7 @@ def list_comments(ctx: CommandContext[UnitOfWork], command: ListComments) -> Rep
     """
     if not (ctx.is_page or command.poll.is_open_call) and objections.list_for_poll(ctx.tx, command.poll.id):
         return ctx.invoke_button(
-            voting.poll_button(command.poll, Text("Details"), "poll show", part="objections")
+            voting.make_poll_button(command.poll, Text("Details"), "poll show", part="objections")
         )
     poll, limit = command.poll, WEB_PAGE_SIZE if ctx.is_page else CHAT_PAGE_SIZE
     page_comments = comments.list_newest(ctx.tx, poll.id, limit + 1, (command.page - 1) * limit)

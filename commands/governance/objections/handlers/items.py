@@ -55,10 +55,10 @@ def make_item_field(ctx: CommandContext[UnitOfWork], parent: Poll, field: FormFi
 
 
 def require_item_named(ctx: CommandContext[UnitOfWork], command: RaiseObjection) -> RaiseObjection:
-    """Check that a typed objection to a multipart poll names an item.
+    """Return the command if it names an item of the multipart poll or came from a button.
 
     Raises:
-        CommandError: It does not. The error offers items as buttons.
+        CommandError: It names no item. The error offers items as buttons.
     """
     if command.part or ctx.request.source is RequestSource.CLICK:
         return command
@@ -82,7 +82,7 @@ def _make_item_prompt(ctx: CommandContext[UnitOfWork], command: RaiseObjection) 
         (Text("{n}. {topic}", n=item.item_number, topic=item.question[:_MAX_LABEL_LENGTH]), item.item_number)
         for item in items[:_MAX_ITEM_BUTTONS]
     )
-    comment = voting.poll_button(
+    comment = voting.make_poll_button(
         command.poll, Text("Post as comment"), RaiseObjection.path, kind=ObjectionKind.COMMENT.value
     )
     return CommandError(

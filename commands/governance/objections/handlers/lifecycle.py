@@ -239,7 +239,7 @@ def _get_author_number(ctx: CommandContext[UnitOfWork], poll: Poll, kind: Object
 
 
 def _make_comment_button(poll: Poll) -> Button:
-    return voting.poll_button(
+    return voting.make_poll_button(
         poll, Text("Add a comment"), "objection raise", kind=ObjectionKind.COMMENT.value
     )
 
@@ -257,7 +257,10 @@ def _store_objection(
     opinion: str = "",
     organization: str = "",
 ) -> str:
-    """Store a new objection or comment, or a new text for `earlier`, and return its key."""
+    """Store and log a new objection or comment, or a new text for `earlier`, and return its key.
+
+    The poll's card is updated and its proposer is notified. A late objection may extend the deadline.
+    """
     tx, key = ctx.tx, earlier.key if earlier else ctx.generate_key()
     number = earlier.number if earlier else short_ids.allocate_number(tx, poll.group_id, "objection")
     seq = audit.log_event(
@@ -389,7 +392,7 @@ def respond_to_objection(ctx: CommandContext[UnitOfWork], command: RespondToObje
 
 
 def resolve_objection(ctx: CommandContext[UnitOfWork], command: ResolveObjection) -> Reply:
-    """Mark the caller's objection as resolved, and invite them to vote again."""
+    """Mark the caller's objection as resolved, withdraw their objecting vote, and invite them to vote again."""
     objection = command.objection
     permissions.require_can_resolve(ctx, objection)
     _settle_objection(ctx, objection, "objection.resolved", ObjectionStatus.RESOLVED)
@@ -470,7 +473,7 @@ def escalate_comment(ctx: CommandContext[UnitOfWork], command: EscalateComment) 
 
 
 def withdraw_objection(ctx: CommandContext[UnitOfWork], command: WithdrawObjection) -> Reply:
-    """Withdraw the caller's own objection, or their support for someone else's."""
+    """Withdraw the caller's own objection and its objecting vote, or their support for someone else's."""
     objection, participant = command.objection, guests.find_caller_participant(ctx)
     permissions.require_can_withdraw(ctx, objection)
     if permissions.is_author(ctx, objection):
@@ -484,7 +487,7 @@ def withdraw_objection(ctx: CommandContext[UnitOfWork], command: WithdrawObjecti
                 ),
             )
         )
-    assert participant is not None, "who supports it has a number"
+    assert participant is not None, "a supporter has a participant number"
     audit.log_event(ctx, "objection.support_withdrawn", objection, actor=participant)
     objections.set_support(ctx.tx, objection.id, participant, is_withdrawn=True)
     outbox.refresh_cards(ctx.tx, "poll card", objection.poll_key)
@@ -668,7 +671,7 @@ def show_open_proposals(ctx: CommandContext[UnitOfWork]) -> Reply | None:
     if not proposals:
         return Reply.from_text(Text("No proposal is open."))
     buttons = [
-        voting.poll_button(poll, verbatim_text(poll.question), "objection raise") for poll in proposals
+        voting.make_poll_button(poll, verbatim_text(poll.question), "objection raise") for poll in proposals
     ]
     return Reply(
         (Paragraph(Text("What do you object to?")), make_command_menu(Text("Choose a proposal"), buttons))

@@ -12,7 +12,7 @@ from bot.framework.inbox import InboxItem
 from bot.i18n import Bold, Code, LazyText, Plural, StakeholderName, Text, join_and, verbatim_text
 from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_label
 from commands.governance.objections.commands import ObjectionKind, ResponseDisposition
-from commands.polls.api.voting import format_objection_author, poll_button
+from commands.polls.api.voting import format_objection_author, make_poll_button
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
 
@@ -171,7 +171,7 @@ def render_posted(
         text = join_lines(text, Text("It counts as no, unless you vote."))
     if remedy:
         text = join_lines(text, _format_remedy(verbatim_text(remedy), poll.item_number))
-    edit = poll_button(poll, Text("Edit"), "objection raise", kind=kind.value)
+    edit = make_poll_button(poll, Text("Edit"), "objection raise", kind=kind.value)
     return Paragraph(text), ButtonRow((edit, make_withdraw_button(poll, key)))
 
 
@@ -254,7 +254,7 @@ def _make_details_button(objection: Objection) -> Button:
 def render_grouped_response_request(parent: Poll, count: int) -> InboxItem:
     """Render a single inbox item for several unanswered objections to the items of one poll."""
     text = Plural("{n} objection waits for an answer:", "{n} objections wait for an answer:", n=count)
-    show = poll_button(parent, Text("Show objections"), "poll show", part="objections")
+    show = make_poll_button(parent, Text("Show objections"), "poll show", part="objections")
     return InboxItem(
         with_label(text, parent.question),
         (show,),

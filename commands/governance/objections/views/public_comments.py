@@ -14,7 +14,7 @@ from bot.models.members import Group
 from bot.rendering.phrases import join_lines, name_or_erased, text_or_erased, with_badge, with_label
 from commands.governance.objections.commands import CommentOpinion, ObjectionKind, ResponseDisposition
 from commands.governance.objections.views.cards import make_resolution_buttons
-from commands.polls.api.voting import format_objection_author, make_ask_members_button, poll_button
+from commands.polls.api.voting import format_objection_author, make_ask_members_button, make_poll_button
 from storage.objections.comments import HiddenComments, UnansweredPoll
 from storage.objections.objections import Objection, ObjectionStatus
 from storage.polls.polls import Poll
@@ -33,7 +33,7 @@ def render_comment_form(poll: Poll) -> tuple[Block, ...]:
 
 def make_comment_button(poll: Poll) -> Button:
     """Return the button that opens the comment form for a poll."""
-    return poll_button(poll, Text("Comment"), "objection raise", kind=ObjectionKind.COMMENT.value)
+    return make_poll_button(poll, Text("Comment"), "objection raise", kind=ObjectionKind.COMMENT.value)
 
 
 def render_comment(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
@@ -96,7 +96,7 @@ def render_hidden_counts(batches: Iterable[HiddenComments]) -> Iterable[Block]:
 def render_more_comments(group: Group, poll: Poll, page: int, *, is_page: bool) -> Block:
     """Render the way to a further page of comments: a link on the web, or a button in a chat."""
     if not is_page:
-        return ButtonRow((poll_button(poll, Text("More comments"), "objection list", page=str(page)),))
+        return ButtonRow((make_poll_button(poll, Text("More comments"), "objection list", page=str(page)),))
     query = urlencode({"poll": poll.short_id, "page": page})
     target = MessageRef(ChannelRef.for_page(group.slug), f"comments?{query}")
     return Paragraph(Text("{link}", link=Link(Text("More comments"), target)))
@@ -109,7 +109,7 @@ def render_disposition_link(group: Group, poll: Poll, page: int = 1, *, is_page:
     """Render the way to a page of the disposition of comments: a link on the web, or a button in a chat."""
     label = Text("More comments") if page > 1 else DISPOSITION_TITLE
     if not is_page:
-        return ButtonRow((poll_button(poll, label, "objection table", sheet=str(page)),))
+        return ButtonRow((make_poll_button(poll, label, "objection table", sheet=str(page)),))
     query = urlencode({"poll": poll.short_id, **({"sheet": page} if page > 1 else {})})
     return Paragraph(
         Text("{link}", link=Link(label, MessageRef(ChannelRef.for_page(group.slug), f"answers?{query}")))

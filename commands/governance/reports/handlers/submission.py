@@ -333,7 +333,10 @@ def _require_not_paused(ctx: CommandContext[UnitOfWork], schedule: DigestSchedul
 
 
 def _require_report_quota(ctx: CommandContext[UnitOfWork], recipient: str) -> None:
-    """Check the daily limits, which bind coordinators too because the recipient has not opted in."""
+    """Check the daily limit on reports, and spend email quota if the server has open sign-up.
+
+    The limits bind coordinators too, because the recipient has not opted in.
+    """
     if (
         len(reports.list_submitted_reports(ctx.tx, ctx.group.id, get_quota_start(ctx), MAX_REPORTS_PER_DAY))
         == MAX_REPORTS_PER_DAY

@@ -20,7 +20,7 @@ MAX_RESULTS_PER_MESSAGE = 30
 
 
 def announce_result(tx: UnitOfWork, poll: Poll, now: datetime) -> None:
-    """Queue the result of a closing poll for every channel of its group.
+    """Queue the result of a closing poll for every channel of its group, and wake the email members' planners.
 
     The message is delayed if other polls close soon. They share it if their cards are in the same thread.
     """

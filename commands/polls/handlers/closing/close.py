@@ -35,7 +35,10 @@ from storage.session import UnitOfWork
 
 
 def close_poll_now(ctx: CommandContext[UnitOfWork], command: ClosePoll) -> Reply:
-    """Close a poll at a manager's request, if it is allowed to close."""
+    """Close a poll at a manager's request, if it is allowed to close.
+
+    In a large multipart poll, voting ends at once and a job counts the votes.
+    """
     poll, tx = command.poll, ctx.tx
     require_can_close(ctx, poll)
     if multipart.is_large(poll):
@@ -61,10 +64,12 @@ def _stop_voting(ctx: CommandContext[UnitOfWork], parent: Poll) -> Reply:
 
 
 def explain_close_refusal(ctx: CommandContext[UnitOfWork]) -> None:
-    """Explain, for `/poll close` without arguments, why the only open poll cannot be closed.
+    """Check, for `/poll close` without arguments, that the caller can close the group's only open poll.
+
+    Nothing is checked unless the caller is a member and exactly one poll is open.
 
     Raises:
-        CommandError: Exactly one poll is open, and the caller cannot close it now.
+        CommandError: The caller cannot close that poll now. The message says why.
     """
     if ctx.group_or_none is None or ctx.membership_or_none is None:
         return
@@ -75,6 +80,9 @@ def explain_close_refusal(ctx: CommandContext[UnitOfWork]) -> None:
 
 def close_poll(ctx: CommandContext[UnitOfWork], poll: Poll, actor: int | None) -> None:
     """Count a poll, record and announce its result, and end it.
+
+    A call to the public is not counted, and neither it nor a check-in is announced. Closing a group's first
+    vote or call for nominations makes a forming group active.
 
     Args:
         ctx: The context of the command or job.
@@ -152,10 +160,10 @@ def count_parent_poll(tx: UnitOfWork, parent: Poll) -> bool:
 def end_poll(
     ctx: CommandContext[UnitOfWork], poll: Poll, state: PollStatus, result: str, ending: PollEnding
 ) -> None:
-    """Mark a poll as closed or cancelled, cancel its jobs, and tell other features.
+    """Mark a poll and its items as closed or cancelled, cancel its jobs, and emit `PollEnded`.
 
-    Secret ballots are destroyed. Those of a cancelled poll are kept until it can no longer be reopened (see
-    `jobs.finalize_cancellation`).
+    If the poll has a purpose, its result is carried out. Secret ballots are destroyed, except that those of
+    a cancelled poll remain until it can no longer be reopened (see `jobs.finalize_cancellation`).
     """
     tx = ctx.tx
     row = polls.get_poll_row(tx, poll.id)

@@ -25,7 +25,7 @@ from storage.session import UnitOfWork
 class ConsensusEvidence:
     """How people voted in a closed poll, for the person who determines its outcome.
 
-    `in_favor` and `against` are None for a multipart poll, and if the result does not give them.
+    `in_favor_count` and `against_count` are None for a multipart poll, and if the result does not give them.
     """
 
     eligible: int
@@ -106,7 +106,7 @@ def list_casting_vote_options(poll: PollBase) -> tuple[str, ...]:
 
 
 def list_possible_meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
-    """List what a designation could mean for a poll: "adopted", "not adopted", or one of its options.
+    """List what a consensus designation could mean for a poll: "adopted", "not adopted", or one of its options.
 
     The list is empty if the designation is unambiguous.
     """
@@ -146,7 +146,7 @@ def find_determiner_conflict(
 ) -> LazyText | None:
     """Return why a facilitator cannot determine a poll's outcome, or None if they can.
 
-    Only a coordinator has the casting vote.
+    They must be neutral. If a casting vote is due, they must be a coordinator instead.
     """
     if list_casting_vote_options(poll):
         return (

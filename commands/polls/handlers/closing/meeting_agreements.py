@@ -1,6 +1,6 @@
 """Adopting a meeting's agreement without a determination when nobody opposed it.
 
-Decision record 38 gives the reason for each condition.
+docs/decisions/0014-derive-every-outcome-from-one-source.md gives the reason for each condition.
 """
 
 from __future__ import annotations

@@ -26,16 +26,16 @@ def load_result(text: str) -> PollResult:
     """Parse the output of `dump_result`."""
     data = json.loads(text, object_hook=_convert_lists)
     verdict = data["verdict"]
-    verdict.pop("parts", None)  # Older results have this key.
     return PollResult(
         **{
             **data,
             "method": VotingMethod(data["method"]),
-            "verdict": Verdict(**{**verdict, "case": ResultReason(verdict["case"])}),
-            "overall": ResultRow(**data["overall"]),
-            "lines": tuple(ResultRow(**row) for row in data["lines"]),
-            "merged": data["merged"] and ResultRow(**data["merged"]),
-            "slots": tuple(SlotAvailability(**slot) for slot in data["slots"]),
+            "verdict": Verdict(**{**verdict, "reason": ResultReason(verdict["reason"])}),
+            "overall_row": ResultRow(**data["overall_row"]),
+            "stakeholder_rows": tuple(ResultRow(**row) for row in data["stakeholder_rows"]),
+            "merged_small_groups_row": data["merged_small_groups_row"]
+            and ResultRow(**data["merged_small_groups_row"]),
+            "slot_availabilities": tuple(SlotAvailability(**slot) for slot in data["slot_availabilities"]),
         }
     )
 

@@ -33,7 +33,10 @@ from storage.session import UnitOfWork
 
 
 def cancel_poll(ctx: CommandContext[UnitOfWork], command: CancelPoll) -> Reply:
-    """Cancel a poll or one of its items. As an undo of posting, it is refused once anyone has voted."""
+    """Cancel a poll or one of its items.
+
+    As an undo of posting, it is refused once anyone has voted, and it also cancels the next round of a series.
+    """
     poll, is_undo = command.poll, ctx.is_undo
     require_can_cancel(ctx, poll)
     if is_undo:
@@ -144,7 +147,10 @@ def _get_cancellation_kind(poll: Poll) -> str:
 
 
 def reopen_poll(ctx: CommandContext[UnitOfWork], command: ReopenPoll) -> Reply:
-    """Reopen a cancelled poll or item with all of its votes."""
+    """Reopen a cancelled poll or item with all of its votes, reschedule its jobs, and retract the notice.
+
+    A poll that was cancelled before it opened becomes scheduled again.
+    """
     poll, tx = command.poll, ctx.tx
     require_can_reopen(ctx, poll)
     ctx.emit(PollReopened(poll))

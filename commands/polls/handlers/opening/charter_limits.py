@@ -19,7 +19,7 @@ from bot.models.charter_values import format_duration
 from bot.models.charters import OVERRIDE_SOURCE, Charter, PollPolicy, RuleValues, load_charter
 from commands.polls.commands import OpenPoll
 from commands.polls.rules.methods import VotingMethod
-from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod, load_rules
+from commands.polls.rules.poll_rules import PollRules, RollSize, TallyMethod, get_rule_key, load_rules
 from commands.polls.rules.strictness import list_weaker_rules
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.views.decision_rule import format_threshold_phrase
@@ -30,7 +30,7 @@ from storage.polls.states import ReasonPolicy, VoteVisibility
 from storage.session import UnitOfWork
 
 _METHOD_NAMES = frozenset(method.value for method in VotingMethod)
-_RULE_NAMES = frozenset(field.name for field in fields(PollRules))
+_RULE_NAMES = frozenset(get_rule_key(field.name) for field in fields(PollRules))
 _METHOD_SPECIFIC_RULES: Mapping[str, Callable[[VotingMethod], bool]] = {
     "threshold": lambda method: method.supports_threshold,
     "group_threshold": lambda method: method.supports_threshold,
@@ -226,7 +226,10 @@ def apply_stricter_rules(
     """Return the charter's rules with the requested changes. Each one that weakens them adds to `errors`."""
     rules = replace(base, **requested)
     errors += [
-        FieldError(_PARAMETER_BY_RULE.get(name, name), _explain_minimum(limits, base, name))
+        FieldError(
+            _PARAMETER_BY_RULE.get(get_rule_key(name), get_rule_key(name)),
+            _explain_minimum(limits, base, name),
+        )
         for name in _list_weakened_rules(limits, rules, base)
         if name in requested
     ]
@@ -246,17 +249,17 @@ def _list_weakened_rules(limits: CharterLimits, rules: PollRules, base: PollRule
 
 
 def _explain_minimum(limits: CharterLimits, base: PollRules, name: str) -> LazyText:
-    value = getattr(base, name)
+    value, rule_key = getattr(base, name), get_rule_key(name)
     if isinstance(value, Threshold):
         required: LazyText = format_threshold_phrase(value)
     else:
         required = Text(
-            "{asked}", asked=Code(str(limits.policy.to_rule_values(base.method).get(name, value)))
+            "{asked}", asked=Code(str(limits.policy.to_rule_values(base.method).get(rule_key, value)))
         )
     return Text(
         "Your rules ask for {asked} ({source}). A poll can ask for more, not for less.",
         asked=required,
-        source=limits.format_source(name),
+        source=limits.format_source(rule_key),
     )
 
 

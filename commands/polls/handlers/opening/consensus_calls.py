@@ -63,7 +63,11 @@ def open_call(
 
 
 def open_question(ctx: CommandContext[UnitOfWork], command: OpenPoll) -> Reply:
-    """Open a poll for `/poll open`, linking it to the public comment period that it follows, if any."""
+    """Open a poll for `/poll open`, linking it to the public comment period that it follows, if any.
+
+    Raises:
+        CommandError: The poll is invalid, that period is still open, or comments on the text have no response.
+    """
     comment_period = _find_comment_period(ctx, command)
     if comment_period is None:
         return open_poll(ctx, command)
@@ -73,7 +77,7 @@ def open_question(ctx: CommandContext[UnitOfWork], command: OpenPoll) -> Reply:
 
 
 def _find_comment_period(ctx: CommandContext[UnitOfWork], command: NewPollCommand) -> Poll | None:
-    """Return the public comment period that the command names as its predecessor, if any.
+    """Check that no public comments hold up a new poll, and return the comment period that it follows, if any.
 
     Raises:
         CommandError: That period is still open, or a comment on the same text has no response. If the

@@ -359,7 +359,10 @@ def start_voting(
 
 
 def schedule_next_round(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
-    """Schedule the next poll of a series as a copy of this one. The series ends when its proposer leaves."""
+    """Store and schedule the next poll of a series as a copy of this one.
+
+    Nothing happens if the poll does not recur, the series has ended, or its proposer has left.
+    """
     tx, recurrence = ctx.tx, poll_series.find_recurrence(ctx.tx, poll.id)
     if (
         recurrence is None
@@ -393,7 +396,7 @@ def schedule_next_round(ctx: CommandContext[UnitOfWork], poll: Poll) -> None:
 
 
 def schedule_closing_jobs(ctx: CommandContext[UnitOfWork], poll: Poll, closes_at: datetime) -> None:
-    """Schedule the job that closes a poll at its deadline, and the one that plans reminders before it."""
+    """Schedule the job that closes a poll and, for a vote lasting over a day, the one that plans reminders."""
     tx, now = ctx.tx, ctx.now
     outbox.schedule_job(tx, CLOSE_JOB, poll.key, closes_at)
     has_reminder = closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER

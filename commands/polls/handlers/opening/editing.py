@@ -91,10 +91,10 @@ def customize_edit_form(ctx: CommandContext[UnitOfWork], arguments: Mapping[str,
 
 
 def edit_poll(ctx: CommandContext[UnitOfWork], command: EditPoll) -> Reply:
-    """Edit a poll's texts or raise its quorum.
+    """Edit a poll's texts or, before anyone has voted, raise its quorum.
 
-    Nobody is counted on a question that they did not see, so voters are asked again unless only the
-    spelling changes.
+    Unless only the spelling changes, existing votes stop counting and voters are asked again. Translations
+    are then removed too, except after a change to the link alone.
     """
     poll = command.poll
     require_can_reword(ctx, poll)
@@ -441,7 +441,7 @@ def undo_extension(ctx: CommandContext[UnitOfWork], undo_data: Mapping[str, Any]
         for objection in objections.list_for_poll(tx, poll.id)
     ):
         raise undo_expired_error(Text("An objection needs time for its answer."))
-    facts = move_deadline(ctx, poll.model_copy(update={"extended": False}), closes_at)
+    facts = move_deadline(ctx, poll.model_copy(update={"is_extended": False}), closes_at)
     for affected_poll in affected:
         if affected_poll.ended_at is None and (affected_poll is poll or affected_poll.edited_at is not None):
             rules = apply_quorum(
@@ -485,7 +485,9 @@ def move_deadline(
 ) -> Mapping[str, AuditValue]:
     """Set a poll's deadline, reschedule its jobs, and return the facts for the audit entry.
 
-    `extended` marks it as the one extension that a manager may request.
+    The reduced quorum applies if the poll is now long enough, and absent members who will be back in time
+    get their vote back from their alternates. `extended` marks it as the one extension that a manager may
+    request.
     """
     old_rules = get_rules(poll)
     rules = apply_reduced_quorum(ctx.tx, poll, old_rules, get_asked_at(poll), until)

@@ -1,4 +1,4 @@
-"""Poll rules as other features see them: a mapping of names to strings and integers (`Ruled`).
+"""Poll rules as other features see them: a mapping of names to strings and integers (`RuleValues`).
 
 Other features import this module from `commands.polls.api.opening`.
 """
@@ -13,7 +13,7 @@ from commands.polls.handlers.opening.charter_limits import get_poll_policy, list
 from commands.polls.handlers.voting.quorum import compute_group_quorum
 from commands.polls.rules import strictness
 from commands.polls.rules.methods import SecrecyPolicy, VotingMethod
-from commands.polls.rules.poll_rules import PollRules
+from commands.polls.rules.poll_rules import PollRules, get_rule_key
 from commands.polls.rules.quorum import DecisionQuorum
 from commands.polls.rules.thresholds import Threshold
 from commands.polls.views import labels
@@ -64,8 +64,9 @@ def normalize_rules(rule_values: RuleValues) -> RuleValues:
 
 
 def list_loosened_rules(rules: RuleValues, baseline: RuleValues) -> tuple[str, ...]:
-    """List the names of the rules that are weaker than in `baseline`."""
-    return strictness.list_weaker_rules(PollRules.from_json(rules), PollRules.from_json(baseline))
+    """List the charter keys of the rules that are weaker than in `baseline`."""
+    weaker = strictness.list_weaker_rules(PollRules.from_json(rules), PollRules.from_json(baseline))
+    return tuple(map(get_rule_key, weaker))
 
 
 def can_be_secret(rule_values: RuleValues) -> bool:

@@ -57,7 +57,7 @@ def parse_method_rules(
     requested: dict[str, Any] = {}
     if method is VotingMethod.RANKED and _is_ratio(command.threshold):
         if (command.rule or limits.policy.counting) == TallyMethod.DEBIAN:
-            requested["ratio"] = parse_ratio(command.threshold)
+            requested["supermajority_ratio"] = parse_ratio(command.threshold)
         else:
             rule = Code(f"rule:{TallyMethod.DEBIAN.value}")
             text = Text(
@@ -65,14 +65,14 @@ def parse_method_rules(
             )
             errors.append(FieldError("threshold", text))
     elif method is VotingMethod.HOUSES and command.threshold and not _is_ratio(command.threshold):
-        requested["houses"] = parse_house_thresholds(command.threshold)
+        requested["house_thresholds"] = parse_house_thresholds(command.threshold)
     else:
         errors += _check_threshold(method, "threshold", command.threshold)
     errors += _check_threshold(method, "group_threshold", command.group_threshold)
     if command.rule:
-        requested["counting"] = command.rule
+        requested["tally_method"] = command.rule
     if command.seats > 1:
-        requested["places"] = command.seats
+        requested["seat_count"] = command.seats
         if problem := _find_seats_error(command):
             errors.append(FieldError("seats", problem))
             return {}

@@ -72,7 +72,7 @@ def _cancel_scheduled(
 
 
 def cancel_unopenable_poll(ctx: CommandContext[UnitOfWork], poll: Poll, kind: PollChangeKind) -> None:
-    """Cancel a scheduled poll that cannot open, and post a card that says why."""
+    """Cancel a scheduled poll that cannot open, log the cause, and post a card that says why."""
     _cancel_scheduled(ctx, poll, "poll.opening_failed", kind)
     for channel in groups.list_channel_addresses(ctx.tx, poll.group_id):
         outbox.enqueue_card(ctx.tx, CARD_MESSAGE, poll.key, channel, ctx.now)

@@ -408,12 +408,12 @@ def _choose_visibility(method: VotingMethod, default: str, *, secret: bool | Non
 
 def _parse_common_rules(method: VotingMethod, command: OpenPoll) -> dict[str, Any]:
     """Return the requested `PollRules` fields that are not specific to one method."""
-    shares = {"quorum": command.quorum, "group_quorum": command.group_quorum}
+    shares = {"quorum_share": command.quorum, "stakeholder_quorum_share": command.group_quorum}
     values: dict[str, Any] = {name: share for name, share in shares.items() if share is not None}
     if command.groups and method.traits.is_decisive:
-        values["groups"] = command.groups
-    for name in ("threshold", "group_threshold"):
-        if (raw := getattr(command, name)) and method.supports_threshold:
+        values["min_stakeholder_groups"] = command.groups
+    for name, raw in (("threshold", command.threshold), ("stakeholder_threshold", command.group_threshold)):
+        if raw and method.supports_threshold:
             with suppress(InvalidFractionError):  # `parse_method_rules` reports this error.
                 values[name] = Threshold.parse(raw, method.default_threshold_base)
     return values

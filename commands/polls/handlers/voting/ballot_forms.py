@@ -204,7 +204,7 @@ def _make_choice_fields(
 
 
 def _count_choice_fields(poll: Poll) -> int:
-    """Return how many fields a chat form has room for, besides a required reason."""
+    """Return how many choice fields a chat form has room for, after any required reason."""
     return MAX_FIELDS - (poll.reasons == ReasonPolicy.REQUIRED)
 
 

@@ -35,9 +35,10 @@ MIN_QUORUM_SHARE: Final = Fraction(2, 3)
 
 
 def exclude_departed_voter(ctx: CommandContext[UnitOfWork], event: MemberDeactivated) -> None:
-    """Stop waiting for a deactivated member in every open poll.
+    """Stop waiting for a deactivated member in the group's open polls, and log their departure.
 
-    If they have not voted, the roll shrinks too, unless that would lower the quorum too far.
+    If they have not voted, the roll shrinks too, unless that would lower the quorum too far. A member who
+    only lost their platform role stays in votes about an office.
     """
     tx, number = ctx.tx, event.participant
     membership = memberships.find_by_number(tx, ctx.group.id, number)

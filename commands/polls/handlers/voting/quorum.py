@@ -125,7 +125,10 @@ def get_reduced_quorum_deadline(tx: UnitOfWork, poll: PollBase, asked_at: dateti
 def count_quorum_exclusions(
     tx: UnitOfWork, poll: PollBase, objection_summary: PollObjections
 ) -> QuorumExclusions:
-    """Count the votes that the decision quorum treats separately: those of new members and of the proposer."""
+    """Count the votes that cannot make up the decision quorum, and note whether the proposer has voted.
+
+    Those are the votes of new members, and votes that a facilitator entered for someone.
+    """
     rows = participation.count_outside_quorum(
         tx, poll, poll.opens_at - NEW_MEMBER_PERIOD, include_objectors=bool(objection_summary.objectors)
     )

@@ -27,7 +27,10 @@ _MAX_REPORTED_POLLS = 5
 
 
 def handle_removed_members(ctx: CommandContext[UnitOfWork], event: MembersRemoved) -> None:
-    """Cancel removed members' polls and void their open votes, as far as the coordinator asked for it."""
+    """Cancel removed members' polls and void their open votes, as far as the coordinator asked for it.
+
+    Polls with a purpose are never cancelled, and votes about an office are never voided.
+    """
     if event.cancel_posts:
         for participant in event.participants:
             for poll in polls.list_unfinished_by_proposer(ctx.tx, ctx.group.id, participant):

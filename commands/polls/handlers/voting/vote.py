@@ -329,9 +329,10 @@ def _withdraw_vote(ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter) ->
 
 
 def remove_vote(ctx: CommandContext[UnitOfWork], poll: Poll, voter: Voter, audit_kind: str) -> None:
-    """Remove a voter's ballot, if there is one.
+    """Delete a voter's ballot, if there is one, log it as `audit_kind`, and wake the voter's planner.
 
-    Removing a secret ballot leaves no audit entry, which would reveal that there was one.
+    For a multipart poll, their ballots on its items are deleted too, except objections. Removing a secret
+    ballot leaves no audit entry, which would reveal that there was one.
     """
     # The voter may need a reminder again.
     delivery_log.wake_participants(ctx.tx, poll.group_id, [voter.number], ctx.now)

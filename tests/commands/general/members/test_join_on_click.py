@@ -8,7 +8,7 @@ from storage.engine.idempotency import DRAFT
 from tests.support.expected_views import assert_matches_view, render_notation
 from tests.support.harness import World
 
-_VOTE_DRAFTS = sa.select(DRAFT.c.arguments).where(DRAFT.c.path == "poll vote")
+_VOTE_DRAFTS = sa.select(DRAFT.c.arguments).where(DRAFT.c.command_path == "poll vote")
 
 
 async def test_vote_by_a_non_member_is_cast_after_joining(world: World) -> None:

@@ -379,12 +379,12 @@ async def test_removing_several_members_needs_confirmation_and_can_be_undone(wor
 # Only one module writes offices
 
 OFFICE_COLUMNS = {"role", "can_vote", "term_ends_at", "term_count", "mandate_poll_id", "mapped_role"}
-VOTER_COLUMNS = {"stakeholder_id", "affiliation", "pending"}
+VOTER_COLUMNS = {"stakeholder_id", "affiliation", "is_pending_approval"}
 
 
 GUARDED_COLUMNS = {
     "memberships.get_membership_row": OFFICE_COLUMNS | VOTER_COLUMNS,
-    "memberships.edit_voter": OFFICE_COLUMNS,
+    "memberships.get_row_for_voter_edit": OFFICE_COLUMNS,
 }
 """By the function that returned a membership's row, the attributes that only `storage.members.offices` may assign."""
 
@@ -423,8 +423,8 @@ def is_office_write(node: ast.AST, function: ast.AST) -> bool:
     "statement",
     [
         "memberships.get_membership_row(tx, 1).term_ends_at = None",
-        "row = memberships.get_membership_row(tx, 1); row.name, row.pending = name, False",
-        "row = memberships.edit_voter(tx, 1, now); row.role = role",
+        "row = memberships.get_membership_row(tx, 1); row.name, row.is_pending_approval = name, False",
+        "row = memberships.get_row_for_voter_edit(tx, 1, now); row.role = role",
         "sa.update(MEMBERSHIP).where(x).values(role=role)",
         "sa.update(MembershipRow).where(x).values(can_vote=False)",
         "memberships.add_membership(tx, 1, 1, 1, name, Role.COORDINATOR, now)",

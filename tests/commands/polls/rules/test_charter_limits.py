@@ -179,12 +179,12 @@ def test_votes_above_cap_count_towards_quorum() -> None:
 @pytest.mark.parametrize(
     ("name", "stricter", "weaker"),
     [
-        ("least", 4, 2),
-        ("most_against", Fraction(1, 5), Fraction(1, 2)),
-        ("groups", 4, 2),
-        ("cap", 1, 3),
-        ("cap", 1, 0),
-        ("group_threshold", Threshold.parse("2/3"), None),
+        ("min_votes_in_favor", 4, 2),
+        ("max_share_against", Fraction(1, 5), Fraction(1, 2)),
+        ("min_stakeholder_groups", 4, 2),
+        ("max_votes_per_affiliation", 1, 3),
+        ("max_votes_per_affiliation", 1, 0),
+        ("stakeholder_threshold", Threshold.parse("2/3"), None),
     ],
 )
 def test_poll_may_be_stricter_than_charter(name: str, stricter: object, weaker: object) -> None:

@@ -477,7 +477,7 @@ def test_rules_round_trip_through_json(rules: PollRules) -> None:
 
 
 def test_rules_serialize_to_readable_json() -> None:
-    rules = make_rules("2/3 of cast", quorum=Fraction(1, 3), group_threshold=MAJORITY)
+    rules = make_rules("2/3 of cast", quorum_share=Fraction(1, 3), stakeholder_threshold=MAJORITY)
     assert rules.to_json() == {
         "method": "vote",
         "threshold": ">=2/3 of cast",
@@ -511,15 +511,15 @@ def test_vote_defaults_to_majority_and_choice_to_no_threshold() -> None:
 
 
 def test_rules_weaker_than_charter_are_listed() -> None:
-    charter = make_rules("2/3", quorum=Fraction(1, 3), group_quorum=Fraction(1, 4))
+    charter = make_rules("2/3", quorum_share=Fraction(1, 3), stakeholder_quorum_share=Fraction(1, 4))
     assert list_weaker_rules(charter, charter) == ()
-    stricter = make_rules("2/3 of roll", quorum=Fraction(1, 2), group_quorum=Fraction(1, 3))
+    stricter = make_rules("2/3 of roll", quorum_share=Fraction(1, 2), stakeholder_quorum_share=Fraction(1, 3))
     assert list_weaker_rules(stricter, charter) == ()
-    assert list_weaker_rules(charter, stricter) == ("threshold", "quorum", "group_quorum")
+    assert list_weaker_rules(charter, stricter) == ("threshold", "quorum_share", "stakeholder_quorum_share")
     assert list_weaker_rules(PollRules(VotingMethod.CONSENT), charter) == ("method",)
     assert list_weaker_rules(
         PollRules(VotingMethod.VOTE), PollRules(VotingMethod.VOTE, group_threshold=MAJORITY)
-    ) == ("group_threshold",)
+    ) == ("stakeholder_threshold",)
 
 
 @given(rules_strategy(VotingMethod.VOTE), rules_strategy(VotingMethod.VOTE), roll_strategy(), st.data())

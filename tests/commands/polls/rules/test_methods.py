@@ -256,8 +256,8 @@ def test_silence_counts_as_assent() -> None:
     assert count_ballots({}, VotingMethod.LAZY_CONSENSUS).passed
     assert not count_ballots({"agree": 9, "object": 1}, VotingMethod.LAZY_CONSENSUS).passed
     assert count_ballots({"abstain": 3}, VotingMethod.CONSENSUS_CALL).passed
-    assert count_ballots({"agree": 2}, VotingMethod.CONSENSUS_CALL, least=2).passed
-    assert count_ballots({}, VotingMethod.CONSENSUS_CALL, least=2).passed
+    assert count_ballots({"agree": 2}, VotingMethod.CONSENSUS_CALL, min_votes_in_favor=2).passed
+    assert count_ballots({}, VotingMethod.CONSENSUS_CALL, min_votes_in_favor=2).passed
     assert not count_ballots(
         {"agree": 1}, VotingMethod.CONSENSUS_CALL, threshold=Threshold.parse("1/3 of roll")
     ).passed
@@ -269,9 +269,9 @@ def test_rough_consensus_needs_determination() -> None:
 
 
 def test_hum_reports_volume_only_with_five_voters() -> None:
-    result = count_ballots({"#1=loud": 5}, VotingMethod.HUM, secret=True)
+    result = count_ballots({"#1=loud": 5}, VotingMethod.HUM, is_secret=True)
     assert (result.passed, result.overall.counts) == (False, (("#1", 3), ("#2", 1), ("#3", 1)))
-    assert count_ballots({"#1=loud": 4}, VotingMethod.HUM, secret=True).overall.counts == ()
+    assert count_ballots({"#1=loud": 4}, VotingMethod.HUM, is_secret=True).overall.counts == ()
 
 
 def test_highest_total_score_wins() -> None:
@@ -284,9 +284,9 @@ def test_highest_total_score_wins() -> None:
 def test_tally_methods_can_elect_different_winners() -> None:
     ballots = {"#1>#2>#3": 4, "#3>#2>#1": 3, "#2>#3>#1": 2}
     assert count_ballots(ballots, VotingMethod.RANKED).winners == ("#3",)
-    assert count_ballots(ballots, VotingMethod.RANKED, counting=TallyMethod.SCHULZE).winners == ("#2",)
+    assert count_ballots(ballots, VotingMethod.RANKED, tally_method=TallyMethod.SCHULZE).winners == ("#2",)
     assert count_ballots(
-        ballots, VotingMethod.RANKED, counting=TallyMethod.SCOTTISH_STV, places=2
+        ballots, VotingMethod.RANKED, tally_method=TallyMethod.SCOTTISH_STV, seat_count=2
     ).winners == (
         "#1",
         "#3",

@@ -25,7 +25,7 @@ def test_schulze_matches_published_kubernetes_results(year: dict[str, Any]) -> N
 
 
 def count_shorthand(ballots: str, draw_order: tuple[int, ...] = (), **rules: Any) -> ElectionResult:
-    defaults: dict[str, Any] = {"counting": TallyMethod.SCHULZE, "places": 3}
+    defaults: dict[str, Any] = {"tally_method": TallyMethod.SCHULZE, "seat_count": 3}
     return count_election(
         PollRules(VotingMethod.RANKED, **defaults | rules),
         "ABCDE",
@@ -38,16 +38,21 @@ def count_shorthand(ballots: str, draw_order: tuple[int, ...] = (), **rules: Any
 @pytest.mark.parametrize("counting", [TallyMethod.SCHULZE, TallyMethod.SCOTTISH_STV])
 def test_candidate_over_seat_limit_is_passed_over(counting: TallyMethod) -> None:
     ballots = "9*A>B>C>D>E 7*B>A>C>D>E 6*C>A>B>D>E 2*D>E E>D"
-    result = count_shorthand(ballots, counting=counting, limits="1+2+3:2")
+    result = count_shorthand(ballots, tally_method=counting, seat_limits="1+2+3:2")
     assert (to_letters(result.winners), to_letters(result.runners_up)) == ("ABD", "CE"), (
         "the order ignores the limit"
     )
-    assert to_letters(count_shorthand(ballots, counting=counting, limits="1+2+3+4:1").winners) == "AE"
-    assert to_letters(count_shorthand(ballots, counting=counting, withdrawn="1 2 3").winners) == "DE"
+    assert (
+        to_letters(count_shorthand(ballots, tally_method=counting, seat_limits="1+2+3+4:1").winners) == "AE"
+    )
+    assert (
+        to_letters(count_shorthand(ballots, tally_method=counting, withdrawn_option_numbers="1 2 3").winners)
+        == "DE"
+    )
 
 
 def test_equal_candidates_tie_only_if_not_all_can_be_elected() -> None:
     assert to_letters(count_shorthand("AB>C>DE").winners) == "ABC"
     assert to_letters(count_shorthand("A>B>CD>E").tied) == "CD"
-    assert to_letters(count_shorthand("AB>C>D>E", limits="1+2:1").tied) == "AB"
-    assert to_letters(count_shorthand("AB>C>D>E", (4, 3, 2, 1, 0), limits="1+2:1").winners) == "BCD"
+    assert to_letters(count_shorthand("AB>C>D>E", seat_limits="1+2:1").tied) == "AB"
+    assert to_letters(count_shorthand("AB>C>D>E", (4, 3, 2, 1, 0), seat_limits="1+2:1").winners) == "BCD"

@@ -25,7 +25,9 @@ from storage.members import memberships, offices, people
 from storage.members.memberships import Member
 from storage.session import UnitOfWork
 
-ERASED_EVENT, LEFT_EVENT, ANONYMIZED_EVENT = "member.erased", "member.left", "member.anonymized"
+ERASED_EVENT = "member.erased"
+LEFT_EVENT = "member.left"
+ANONYMIZED_EVENT = "member.anonymized"
 
 
 def erase_personal_data(ctx: CommandContext[UnitOfWork], command: ErasePersonalData) -> Reply:

@@ -34,9 +34,9 @@ def _merge_people(ctx: CommandContext[UnitOfWork], old_person_id: int, new_perso
     merging.lock_people(tx, old_person_id, new_person_id)
     for duplicate in merging.list_duplicate_memberships(tx, old_person_id, new_person_id):
         new_member = memberships.find_member(tx, duplicate.membership_id)
-        assert new_member is not None, "a seat that was just there"
+        assert new_member is not None, "the duplicate membership was just listed"
         old_member = memberships.find_latest(tx, new_member.group_id, old_person_id)
-        assert old_member is not None, "one of two seats"
+        assert old_member is not None, "both people have a membership in this group"
         group_ctx = make_group_context(ctx, new_member.group_id)
         memberships.end_membership(tx, new_member.id, group_ctx.now)
         offices.merge_offices(group_ctx, new_member, old_member)

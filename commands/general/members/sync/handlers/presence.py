@@ -66,7 +66,10 @@ def sync_member_status(ctx: CommandContext[UnitOfWork], command: SyncMemberStatu
 
 
 def sync_caller(ctx: CommandContext[UnitOfWork], event: MemberStatusReported) -> None:
-    """Update the caller's membership from their request: reactivate them, or admit them by a mapped role."""
+    """Update the caller's membership from their request.
+
+    They may be admitted by a mapped role, reactivated, or deactivated because they have lost their role.
+    """
     known = ctx.request.platform_info
     status = known.member_status or MemberStatus(ctx.account)
     roles_changed = ctx.group.role_sync_mode is not RoleSyncMode.OFF and role_mappings.apply_platform_roles(

@@ -248,8 +248,8 @@ def apply_stakeholder_choice(ctx: CommandContext[UnitOfWork], event: Stakeholder
     """Move a member who has several mapped roles to the stakeholder group of the one that they chose."""
     member = memberships.find_by_number(ctx.tx, ctx.group.id, event.participant)
     mapping = role_mappings.find_by_platform_role(ctx.tx, ctx.group.id, event.role)
-    assert member is not None, "who chooses is a member"
-    assert mapping is not None, "it was offered"
+    assert member is not None, "only a member can choose a stakeholder group"
+    assert mapping is not None, "only mapped roles are offered"
     _set_stakeholder(ctx, member, mapping, mapping.platform_role_id)
 
 
@@ -294,7 +294,7 @@ def _add_mapped_member(
     )
     ctx.emit(MembersChanged((number,), by_role=True, since=since))
     member = memberships.find_member(tx, membership_id)
-    assert member is not None, "it was just written"
+    assert member is not None, "the membership was just saved"
     return member
 
 
